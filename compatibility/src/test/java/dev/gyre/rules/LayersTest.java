@@ -216,6 +216,7 @@ class LayersTest {
                 "process",
                 "window",
                 "operator",
+                "time",
                 "state",
                 "autoscale",
                 "metrics",

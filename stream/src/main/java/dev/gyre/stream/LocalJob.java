@@ -61,6 +61,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -682,6 +683,51 @@ public final class LocalJob implements JobHandle, HostHandle {
      */
     public boolean awaitComplete(Duration timeout) throws InterruptedException {
         return await(lifecycle.completed(), timeout);
+    }
+
+    /**
+     * Reads the input that is available, commits the output, and {@linkplain #stop stops} the job with its windows open. The next
+     * start continues from there, so a job that is started at intervals gives the same results as one that keeps running.
+     *
+     * <pre>{@code
+     * LocalJob.start(job, JobSettings.workers(2).withDataDir(data)).stopWhenCaughtUp();
+     * }</pre>
+     *
+     * <p>The method returns once every partition has been read to its end at some time since the start. A partition that has no
+     * new record and holds back the watermark is first given its {@linkplain Timestamps#idleAfter idle timeout}, if it has one.
+     * The sources must follow their input: if all of them end, the job completes, which fires all windows.
+     *
+     * <p>The job is closed when this method returns or throws.
+     *
+     * @throws JobException if the job has failed permanently
+     * @throws IllegalStateException if the job has neither a data folder nor a location for its snapshots, so that the next start
+     *     could not continue; if it is closed meanwhile; or if its last snapshot fails
+     * @since 0.5.0
+     */
+    public void stopWhenCaughtUp() throws InterruptedException {
+        try {
+            if (folders.log().isEmpty()
+                    && job.snapshotLocation()
+                            .filter(location -> location.folder().isEmpty())
+                            .isEmpty()) {
+                throw new IllegalStateException(
+                        "job \"" + job.name() + "\" would forget its open windows and its positions when it stops:"
+                                + " add withDataDir to its settings");
+            }
+            await(lifecycle.caughtUp());
+            if (!stop(ChronoUnit.FOREVER.getDuration())) {
+                throwIfFailed();
+                if (Thread.interrupted()) {
+                    throw new InterruptedException();
+                }
+                throw new IllegalStateException(
+                        "job \"" + job.name() + "\" could not take its last snapshot, so its next start continues from"
+                                + " an earlier one. The log has the reason",
+                        failure().orElse(null));
+            }
+        } finally {
+            close();
+        }
     }
 
     private void await(Milestone milestone) throws InterruptedException {

@@ -150,6 +150,56 @@ final class StreamMutants {
                             "        }\n        flush();\n        if (item instanceof Item.Marker",
                             "        }\n        if (!(item instanceof Item.Barrier)) flush();\n        if (item instanceof Item.Marker")));
 
+    /** The ways in which time can pass by luck, detected by jobs that follow growing logs. */
+    static final MutantList EVENT_TIME = MutantList.of(
+            "testing.EventTimeRun#check",
+            200,
+            List.of(
+                    new Mutant(
+                            1,
+                            "a silent partition is passed on its timeout alone",
+                            "stage/RoundMember",
+                            "return missing == 0;",
+                            "return true;"),
+                    new Mutant(
+                            1,
+                            "a cached status counts as fresh",
+                            "stage/Confirmation",
+                            "refresh = demand.isFresh ?",
+                            "refresh = false ?"),
+                    new Mutant(
+                            1,
+                            "the watermark does not wait for a listing",
+                            "stage/RoundMember",
+                            "return isNeeded && servedRequest",
+                            "return false && servedRequest"),
+                    new Mutant(
+                            1,
+                            "a round ends before new partitions have been opened",
+                            "time/RoundLeader",
+                            "report.assignments() < listed",
+                            "false"),
+                    new Mutant(
+                            1,
+                            "a round confirms records that were read during it",
+                            "time/RoundLeader",
+                            "Math.min(round.targets.get(stream), after.limit(stream))",
+                            "after.target(stream)"),
+                    new Mutant(
+                            1,
+                            "each worker of a growing source advances by itself",
+                            "operator/WatermarkGenerator",
+                            "partitionSet == PartitionSet.FIXED && !partitions.isEmpty()",
+                            "partitionSet != PartitionSet.UNKNOWN && !partitions.isEmpty()"),
+                    new Mutant(
+                            1, "receivers skip idle senders", "exchange/WatermarkMerger", "timedEdges.set(edge);", ""),
+                    new Mutant(
+                            1,
+                            "a restored watermark does not count at the source",
+                            "operator/ExchangeOutlet",
+                            "return transport.highestDownstream(edge);",
+                            "return NO_TIME;")));
+
     /** Bugs in snapshots, recovery and committed output, detected by jobs whose nodes crash. */
     static final MutantList CRASHES = MutantList.of(
             "JobRun#checkDirect",

@@ -25,7 +25,8 @@ class StreamMutantsTest {
             StreamMutants.LINKS,
             StreamMutants.PIECES,
             StreamMutants.STORES,
-            StreamMutants.LIVES);
+            StreamMutants.LIVES,
+            StreamMutants.EVENT_TIME);
 
     private static Stream<MutantList> all() {
         return Stream.concat(OF_WORKERS.stream(), OF_NODES.stream());

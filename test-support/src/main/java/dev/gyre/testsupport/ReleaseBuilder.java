@@ -84,7 +84,14 @@ public record ReleaseBuilder(String commit) {
     /** Compiles one module of the release against this JVM's class path, and returns the folder of its classes. */
     public Path compileModule(String module, Path work) throws IOException, InterruptedException {
         extract(module + "/src/main/java", work);
-        return compile(sourcesIn(work.resolve(module)), System.getProperty("java.class.path"), work);
+        var sources = sourcesIn(work.resolve(module));
+        for (var source : sources) {
+            replace(
+                    source,
+                    Pattern.quote("dev.gyre.core.loop.LogText"),
+                    "dev.gyre.core.log.LogText"); // an internal class that has moved
+        }
+        return compile(sources, System.getProperty("java.class.path"), work);
     }
 
     /** Compiles sources that are below {@code work}, with further options of javac, and returns the classes' folder. */

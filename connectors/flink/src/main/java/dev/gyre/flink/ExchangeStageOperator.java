@@ -8,7 +8,6 @@ import dev.gyre.stream.hosted.HostedStage;
 import dev.gyre.stream.manifest.Manifest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.flink.api.common.operators.MailboxExecutor;
@@ -79,13 +78,6 @@ sealed class ExchangeStageOperator extends StageOperator<HostedExchangeStage>
     public void open() throws Exception {
         super.open();
         wakeUps.now(); // restored records may wait for calls
-        int index = jobStage().index();
-        for (var source : jobStage().all()) {
-            if (source.followedStages().contains(index)) {
-                var feedback = feedbackTo(source);
-                every(WatermarkFeedback.INTERVAL_MILLIS, () -> feedback.exchange(Map.of(index, stage().watermark())));
-            }
-        }
     }
 
     @Override

@@ -105,13 +105,6 @@ record JobStage(PerProcessJob shared, int index) implements Serializable {
         return StageTraits.hasArrivalTime(job().plan(), plan());
     }
 
-    /** Returns the indexes of the stages whose watermarks this source waits for before it advances while idle. */
-    List<Integer> followedStages() {
-        return StageTraits.nextExchanges(job().plan(), plan()).values().stream()
-                .flatMap(List::stream)
-                .toList();
-    }
-
     /** Returns all stages of the job. */
     List<JobStage> all() {
         return job().plan().stages().stream()

@@ -6,6 +6,7 @@ import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.errors.ResultFinding;
 import dev.gyre.stream.hosted.HostedSourceStage;
+import dev.gyre.stream.stage.RoundMember;
 import java.io.Serial;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.apache.flink.api.connector.source.ReaderInfo;
 import org.apache.flink.api.connector.source.SourceEvent;
 import org.apache.flink.api.connector.source.SplitEnumerator;
@@ -66,13 +68,37 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
     private final TreeMap<Integer, Long> arrivalTimes = new TreeMap<>();
 
     private final TreeSet<Integer> served = new TreeSet<>();
+
+    /** By reader, the number of assignments that it has been told. */
+    private final TreeMap<Integer, Long> told = new TreeMap<>();
+
+    private long assignments;
+
+    /** Counts the registrations of readers, so that no restarted one gets the answer to its predecessor's request. */
+    private long registrations;
+
+    /** When the source may be listed again for a round. Confined to the thread that lists. */
+    private long refreshAtNanos = System.nanoTime();
+
     private int turn;
     private long latestCheckpoint;
     private boolean isListed;
     private boolean hasFirstListing;
 
-    /** An event that tells a reader that it has received all of its current partitions. */
-    record Listed() implements SourceEvent {
+    /** An event that tells a reader that it has received all of partitions from so many assignments. */
+    record Listed(long assignments) implements SourceEvent {
+        @Serial
+        private static final long serialVersionUID = 1L;
+    }
+
+    /** An event with which a reader asks for the listing that a round of event time needs. */
+    record ListingWanted(long request) implements SourceEvent {
+        @Serial
+        private static final long serialVersionUID = 1L;
+    }
+
+    /** The answer to a {@link ListingWanted}. It follows the {@link Listed} that covers the listing. */
+    record ListingServed(long request) implements SourceEvent {
         @Serial
         private static final long serialVersionUID = 1L;
     }
@@ -161,6 +187,8 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
 
     @Override
     public void addReader(int reader) {
+        registrations++;
+        told.remove(reader);
         served.remove(reader);
         arrivalTimes.remove(reader);
         ReaderInfo info = context.registeredReaders().get(reader);
@@ -177,7 +205,32 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
         if (event instanceof ArrivalTime(long nanos)) {
             arrivalTimes.put(reader, nanos);
             assign();
+        } else if (event instanceof ListingWanted(long request)) {
+            long asked = registrations;
+            context.callAsync(this::listOnDemand, (partitions, failure) -> {
+                if (failure != null || partitions.isPresent()) {
+                    found(failure == null ? partitions.get() : null, failure);
+                }
+                if (asked == registrations && served.contains(reader)) {
+                    context.sendEventToSourceReader(reader, new ListingServed(request));
+                }
+            });
         }
+    }
+
+    /** Lists the partitions as they are now, if the source can do that. Like {@link #list}, this runs on Flink's worker thread. */
+    private Optional<List<String>> listOnDemand() throws InterruptedException {
+        TimeUnit.NANOSECONDS.sleep(refreshAtNanos - System.nanoTime());
+        var refresh = source.refreshPartitions();
+        if (refresh.isEmpty()) {
+            return Optional.empty();
+        }
+        while (!refresh.get().isDone()) {
+            TimeUnit.NANOSECONDS.sleep(RoundMember.REFRESH_POLL_NANOS);
+        }
+        var partitions = list();
+        refreshAtNanos = System.nanoTime() + partitions.size() * RoundMember.PAUSE_NANOS_PER_PARTITION;
+        return Optional.of(partitions);
     }
 
     /**
@@ -230,6 +283,7 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
         if (served.isEmpty() && source.listedEvery().isEmpty()) {
             warnOfEnded();
         }
+        assignments += waiting.values().stream().anyMatch(splits -> !splits.isEmpty()) ? 1 : 0;
         for (int reader = 0; reader < readers; reader++) {
             serve(reader);
         }
@@ -278,12 +332,13 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
         if (own != null && !own.isEmpty()) {
             context.assignSplits(new SplitsAssignment<>(Map.of(reader, List.copyOf(own.values()))));
         }
-        if (served.add(reader)) {
-            if (source.listedEvery().isEmpty()) {
+        boolean isFirst = served.add(reader);
+        if (source.listedEvery().isEmpty()) {
+            if (isFirst) {
                 context.signalNoMoreSplits(reader);
-            } else {
-                context.sendEventToSourceReader(reader, new Listed());
             }
+        } else if (!Objects.equals(told.put(reader, assignments), assignments) || isFirst) {
+            context.sendEventToSourceReader(reader, new Listed(assignments));
         }
     }
 

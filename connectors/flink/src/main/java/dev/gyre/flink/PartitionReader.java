@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +32,8 @@ final class PartitionReader implements SourceReader<StageMessage, PartitionSplit
 
     private final SourceMetrics metrics;
     private final LongSupplier clock;
-    private final Consumer<PartitionEnumerator.ArrivalTime> arrivalReports;
+    private final boolean isLister;
+    private final Consumer<SourceEvent> enumerator;
     /** The splits that have arrived before the first poll, by name. */
     private final TreeMap<String, PartitionSplit> early = new TreeMap<>();
     /** The names of all splits that have arrived before the first poll, including those that were forgotten again. */
@@ -45,7 +47,11 @@ final class PartitionReader implements SourceReader<StageMessage, PartitionSplit
     private long wakeAt = Long.MIN_VALUE;
     private long reportAt = Long.MIN_VALUE;
     private long emitted;
-    private boolean isListed;
+
+    /** The enumerator's count of assignments, once this reader has received its share of the first. */
+    private OptionalLong assignments = OptionalLong.empty();
+
+    private long listingRequest;
     private boolean hasAll;
     private boolean isUnreported;
 
@@ -53,11 +59,12 @@ final class PartitionReader implements SourceReader<StageMessage, PartitionSplit
      * Creates a reader.
      *
      * @param clock is like {@link System#nanoTime}
-     * @param arrivalReports receives the stage's restored arrival time, for the enumerator
+     * @param isLister whether this reader asks for the listings that the rounds of event time need
+     * @param enumerator sends an event to the enumerator
      */
-    PartitionReader(
-            SourceMetrics metrics, LongSupplier clock, Consumer<PartitionEnumerator.ArrivalTime> arrivalReports) {
-        this.arrivalReports = arrivalReports;
+    PartitionReader(SourceMetrics metrics, LongSupplier clock, boolean isLister, Consumer<SourceEvent> enumerator) {
+        this.isLister = isLister;
+        this.enumerator = enumerator;
         this.metrics = metrics;
         this.clock = clock;
     }
@@ -75,14 +82,35 @@ final class PartitionReader implements SourceReader<StageMessage, PartitionSplit
     }
 
     private void connect(ReaderOutput<StageMessage> out) {
-        out.collect(new StageMessage.Connect(operator -> chained = operator, metrics::update));
+        out.collect(new StageMessage.Connect(operator -> chained = operator, metrics::update, this::roundAdvanced));
         metrics.emitted(0);
-        arrivalReports.accept(new PartitionEnumerator.ArrivalTime(stage().arrivalTime()));
+        if (stage().hasArrivalTime()) {
+            enumerator.accept(new PartitionEnumerator.ArrivalTime(stage().arrivalTime()));
+        }
         outputs = new SplitOutputs(out);
         early.values().forEach(this::open);
         earlyNames.stream().filter(name -> !early.containsKey(name)).forEach(outputs()::release);
         early.clear();
         earlyNames.clear();
+        announceAssignment();
+    }
+
+    private void announceAssignment() {
+        if (chained != null && (hasAll || assignments.isPresent())) {
+            stage().assigned(!hasAll);
+            stage().rounds().ifPresent(member -> member.assigned(assignments.orElse(0), isLister));
+        }
+    }
+
+    private void roundAdvanced() {
+        long request = stage().rounds().orElseThrow().listingRequest();
+        if (request != 0 && request != listingRequest) {
+            listingRequest = request;
+            enumerator.accept(new PartitionEnumerator.ListingWanted(request));
+        }
+        if (stage().wakeAt() < wakeAt && chained().backpressureNanos() == 0) {
+            wake();
+        }
     }
 
     private void open(PartitionSplit split) {
@@ -111,6 +139,7 @@ final class PartitionReader implements SourceReader<StageMessage, PartitionSplit
     @Override
     public void notifyNoMoreSplits() {
         hasAll = true;
+        announceAssignment();
         wake();
     }
 
@@ -120,8 +149,12 @@ final class PartitionReader implements SourceReader<StageMessage, PartitionSplit
             partitions.forEach(this::forget);
         } else if (event instanceof PartitionEnumerator.ArrivalTime(long highest)) {
             stage().raiseArrivalTime(highest); // it answers this reader's report, so the stage is connected
+        } else if (event instanceof PartitionEnumerator.Listed(long count)) {
+            assignments = OptionalLong.of(count);
+            announceAssignment();
+        } else if (event instanceof PartitionEnumerator.ListingServed(long request)) {
+            stage().rounds().orElseThrow().listed(request, assignments.orElseThrow());
         }
-        isListed |= event instanceof PartitionEnumerator.Listed;
         wake();
     }
 
@@ -184,9 +217,7 @@ final class PartitionReader implements SourceReader<StageMessage, PartitionSplit
 
     private boolean read(ReaderOutput<StageMessage> out) {
         var stage = stage();
-        if (isListed) {
-            stage.allowIdleness();
-        }
+
         boolean hasRead = stage.read(clock);
         isUnreported = true;
         chained().flushSoon();

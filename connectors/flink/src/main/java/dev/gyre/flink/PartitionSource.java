@@ -26,7 +26,8 @@ record PartitionSource(JobStage stage)
         return new PartitionReader(
                 new SourceMetrics(context.metricGroup()),
                 System::nanoTime,
-                stage.hasArrivalTime() ? context::sendSourceEventToCoordinator : unneeded -> {});
+                context.getIndexOfSubtask() == 0,
+                context::sendSourceEventToCoordinator);
     }
 
     @Override

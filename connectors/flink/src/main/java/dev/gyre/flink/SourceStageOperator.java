@@ -11,7 +11,6 @@ import dev.gyre.stream.stage.SourceSample;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -35,6 +34,7 @@ final class SourceStageOperator extends StageOperator<HostedSourceStage>
 
     private final boolean hasSinksBehindExchanges;
     private Consumer<SourceSample> onSample = sample -> {};
+    private Runnable onRound = () -> {};
     /** Null if the stage does not stamp records on arrival. */
     private @Nullable ArrivalTimeState arrivalTime;
 
@@ -68,15 +68,8 @@ final class SourceStageOperator extends StageOperator<HostedSourceStage>
     }
 
     @Override
-    public void open() throws Exception {
-        super.open();
-        if (!jobStage().followedStages().isEmpty()) {
-            var feedback = feedbackTo(jobStage());
-            every(WatermarkFeedback.INTERVAL_MILLIS, () -> {
-                feedback.watermarks().forEach(stage()::reportDownstream);
-                feedback.exchange(Map.of());
-            });
-        }
+    void roundAdvanced() {
+        onRound.run();
     }
 
     @Override
@@ -90,7 +83,8 @@ final class SourceStageOperator extends StageOperator<HostedSourceStage>
     @Override
     public void processElement(StreamRecord<StageMessage> element) {
         switch ((StageMessage.FromSource) element.getValue()) {
-            case StageMessage.Connect(var onStage, var samples) -> {
+            case StageMessage.Connect(var onStage, var samples, var rounds) -> {
+                onRound = rounds;
                 countReceived(0);
                 onSample = samples;
                 onStage.accept(this);

@@ -30,8 +30,10 @@ sealed interface StageMessage {
      *
      * @param onStage receives the stage before the call returns to the reader
      * @param onSample receives the condition of the partitions from time to time
+     * @param onRound is run when a round of event time may want a partition polled, or the source listed
      */
-    record Connect(Consumer<ChainedStage> onStage, Consumer<SourceSample> onSample) implements FromSource {}
+    record Connect(Consumer<ChainedStage> onStage, Consumer<SourceSample> onSample, Runnable onRound)
+            implements FromSource {}
 
     /** The stage has read and processed some records. Flink takes a source that emits nothing for idle. */
     record Read(long records) implements FromSource {}

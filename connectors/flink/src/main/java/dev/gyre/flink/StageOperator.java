@@ -76,6 +76,7 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     private final WarningLog warnings;
     private final TreeMap<Integer, OutputTag<StageMessage>> outputs = new TreeMap<>();
     private @Nullable S stage;
+    private @Nullable RoundExchange rounds;
     private @Nullable ListState<byte[]> prepared;
     private @Nullable SignatureState signatures;
     private @Nullable SavepointFlag savepointFlag;
@@ -143,11 +144,8 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
         return isStopping;
     }
 
-    /** Creates this subtask's endpoint for the watermarks that {@code source} waits for while it is idle. */
-    final WatermarkFeedback feedbackTo(JobStage source) {
-        return new WatermarkFeedback(
-                jobManager, source.sourceUid(), getRuntimeContext().getTaskInfo(), Thread::startVirtualThread);
-    }
+    /** Called after the stage has taken a step in the rounds of event time. */
+    void roundAdvanced() {}
 
     /** Runs {@code work} on the task's thread at an interval. */
     final void every(long millis, Work work) {
@@ -187,6 +185,11 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
             manifest.check(site.prepared().keySet(), signatures().restored());
             var made = createStage(job, plan, site);
             stage = made;
+            var place = new RoundExchange.Place(job.name(), attempt, task.getIndexOfThisSubtask(), workers.size());
+            rounds = made.timeGroup()
+                    .map(group -> new RoundExchange(
+                            jobManager, place, group, made.rounds().orElseThrow(), Thread::startVirtualThread))
+                    .orElse(null);
             restore(made, site, manifest.restored(), context);
             manifest.update();
             checkResults();
@@ -240,8 +243,20 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     public void open() throws Exception {
         super.open();
         every(MONITOR_MILLIS, this::monitor);
+        if (rounds != null) {
+            every(RoundExchange.TICK_MILLIS, this::advanceRound);
+        }
         if (hasCheckpoints && !hasLastCheckpoint && jobStage.isSource()) {
             every(MONITOR_MILLIS, this::refuseEndlessPause);
+        }
+    }
+
+    private void advanceRound() {
+        if (!isFinished && !isStopping) {
+            if (Objects.requireNonNull(rounds).tick(System.nanoTime())) {
+                flushSoon();
+            }
+            roundAdvanced();
         }
     }
 
@@ -444,6 +459,9 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
             stage().flush();
             countWritten();
             monitor();
+            if (rounds != null) {
+                rounds.end(jobStage.index());
+            }
             if (!hasLastCheckpoint) {
                 boolean hasOutput = stage().sinkWith(PendingOutput.SOME).isPresent();
                 stage().prepare(latestCheckpoint + 1);

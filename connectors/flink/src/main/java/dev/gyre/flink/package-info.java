@@ -20,8 +20,8 @@
  * and Flink have the same number of key groups and assign them to subtasks by the same rule, so a batch arrives where
  * Flink keeps the state of its keys.
  *
- * <p><b>Watermarks</b> travel inside these batches and are merged by Gyre's rules, which differ from Flink's for idle
- * inputs. They are also stored in the state, so a record that was late before a failure is late after it. Flink's own
+ * <p><b>Watermarks</b> travel inside these batches and are merged by Gyre's rules, which never skip an idle
+ * input. They are also stored in the state, so a record that was late before a failure is late after it. Flink's own
  * watermarks are emitted too, for its web interface and for the watermark alignment that implements {@code maxDrift}.
  *
  * <p><b>Sources</b> are read by the stage, which Flink's source reader drives. The enumerator in the job manager lists and
@@ -36,9 +36,9 @@
  * <p><b>Asynchronous lookups</b> keep their unanswered records in keyed state. Answers and timeouts reach the stage through
  * the task's mailbox. The stage that receives the results is chained to it, so they are never serialized on the way.
  *
- * <p><b>Clock time</b> needs two things that Flink's channels do not carry, and both pass through the job manager. After a
- * restart the enumerator distributes the highest arrival time; see {@code ArrivalTimeState}. A source that advances while it
- * is idle learns the watermarks downstream from a global aggregate; see {@code WatermarkFeedback}.
+ * <p><b>Event time</b> needs two things that Flink's channels do not carry, and both pass through the job manager. After a
+ * restart the enumerator distributes the highest arrival time; see {@code ArrivalTimeState}. The rounds that move the watermark
+ * past silent partitions have their leader in a global aggregate; see {@code RoundExchange}.
  *
  * <p><b>Changes of the program</b> are judged by the same comparison as on Gyre's own workers. Each stage stores the job's
  * manifest and the types of its state as operator state, and checks both when it is restored.

@@ -43,6 +43,7 @@ final class ColumnWatch {
     private Optional<Unit> unit;
     private boolean awaitsWriters;
     private long sampledNanos;
+    private long sampleBeganNanos;
     private volatile Optional<Sample> latest = Optional.empty();
 
     /**
@@ -102,6 +103,7 @@ final class ColumnWatch {
         if (last.isPresent() && (scan.following.isEmpty() || System.nanoTime() - sampledNanos < intervalNanos)) {
             return last.get();
         }
+        sampleBeganNanos = System.nanoTime();
         var column = OrderColumn.describe(connection, scan.relation, scan.column);
         if (last.isEmpty()) {
             awaitsWriters = scan.lag.isPositive() && OpenWriters.areVisibleIn(connection);
@@ -181,5 +183,10 @@ final class ColumnWatch {
     private long reusedForNanos(ColumnType type, long value) {
         boolean waits = scan.following.isPresent() || (type != ColumnType.DATE && !scan.lag.equals(Duration.ZERO));
         return waits ? type.reusedForNanos(value, Instant.now()) : 0;
+    }
+
+    /** Returns when the queries for the latest sample began, by {@link System#nanoTime}. Call this on the thread that samples. */
+    long sampleBeganNanos() {
+        return sampleBeganNanos;
     }
 }

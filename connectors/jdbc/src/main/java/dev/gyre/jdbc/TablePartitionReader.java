@@ -6,12 +6,14 @@ import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.ReadStatus;
+import dev.gyre.stream.api.Refresh;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.connector.ReadAhead;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,11 @@ final class TablePartitionReader<T> implements Source.Partition<T> {
     private @Nullable Future<?> fetching;
     private long fetchingSinceNanos;
     private @Nullable Future<?> sampling;
+
+    /** When the table was sampled for the page that has been fetched last, and for the one that has been taken last. */
+    private volatile long fetchedAsOfNanos;
+
+    private long takenAsOfNanos = System.nanoTime();
 
     TablePartitionReader(
             DataSource database, ScanSettings<T> scan, ReadAhead readAhead, int partition, ScanPosition position) {
@@ -98,6 +105,7 @@ final class TablePartitionReader<T> implements Source.Partition<T> {
         var arrived = pages.take();
         if (arrived.isPresent()) {
             page = arrived.get();
+            takenAsOfNanos = fetchedAsOfNanos;
             var rows = page.rows();
             if (rows.size() > 1) {
                 double span = (double) rows.getLast().value() - rows.getFirst().value();
@@ -116,7 +124,11 @@ final class TablePartitionReader<T> implements Source.Partition<T> {
             var from = page.end();
             fetchingSinceNanos = System.nanoTime();
             fetching = connectionThread.run(
-                    connection -> fetcher.fetch(connection, from, room),
+                    connection -> {
+                        var fetched = fetcher.fetch(connection, from, room);
+                        fetchedAsOfNanos = watch.sampleBeganNanos();
+                        return fetched;
+                    },
                     fetched -> pages.add(fetched, fetched.bytes()));
         }
     }
@@ -136,6 +148,13 @@ final class TablePartitionReader<T> implements Source.Partition<T> {
         boolean isCaughtUp =
                 page.next() instanceof Page.End || (page.next() instanceof Page.Pause pause && pause.isCaughtUp());
         return isCaughtUp ? ReadStatus.CAUGHT_UP : ReadStatus.BEHIND;
+    }
+
+    /** Waits for the next regular query, so that the database gets no more of them than the source's interval allows. */
+    @Override
+    public Optional<Refresh> refreshStatus() {
+        long askedNanos = System.nanoTime();
+        return Optional.of(scan.following.isEmpty() ? Refresh.DONE : () -> takenAsOfNanos - askedNanos > 0);
     }
 
     private boolean isOverdue() {

@@ -1,6 +1,7 @@
 package dev.gyre.kafka;
 
 import dev.gyre.core.Problem;
+import dev.gyre.stream.api.Refresh;
 import dev.gyre.stream.connector.BackgroundThread;
 import dev.gyre.stream.connector.ReadAhead;
 import java.util.Map;
@@ -15,18 +16,34 @@ import org.apache.kafka.common.TopicPartition;
 final class Fetcher {
     private final Map<TopicPartition, PartitionFeed> feeds = new ConcurrentHashMap<>();
     private final ConsumerThread consumer;
+    private final PartitionMonitor monitor;
     private final BackgroundThread monitorThread;
     private final BackgroundThread consumerThread;
 
-    Fetcher(SourceSettings settings, FirstEnds firstEnds) {
+    Fetcher(SourceSettings settings, FirstEnds firstEnds, PartitionLister lister) {
         this.consumer = new ConsumerThread(settings, feeds.values(), this::wakeMonitor);
-        this.monitorThread = BackgroundThread.start(
-                "gyre-kafka-monitor", new PartitionMonitor(settings, firstEnds, feeds.values(), consumer::changed));
+        this.monitor = new PartitionMonitor(settings, firstEnds, lister, feeds.values(), consumer::changed);
+        this.monitorThread = BackgroundThread.start("gyre-kafka-monitor", monitor);
         this.consumerThread = BackgroundThread.start("gyre-kafka-consumer", consumer);
     }
 
     private void wakeMonitor() {
+        monitor.checkSoon();
         monitorThread.wake();
+    }
+
+    /** Asks the partition's leader where it ends. */
+    Refresh refreshEnd(PartitionFeed feed) {
+        var refresh = feed.refreshes().add();
+        monitorThread.wake();
+        return refresh;
+    }
+
+    /** Has the monitor serve the lister's requests, and returns false if it has ended. */
+    boolean serveLister() {
+        monitor.listSoon();
+        monitorThread.wake();
+        return !isClosed() && !hasFailed();
     }
 
     /** Returns whether {@link #open} may be called for a partition. */

@@ -1,6 +1,7 @@
 package dev.gyre.kafka;
 
 import dev.gyre.core.Problem;
+import dev.gyre.stream.api.Refresh;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.connector.ReadAhead;
 import java.time.Duration;
@@ -321,6 +322,12 @@ public final class KafkaSource<T> implements Source<T> {
         return settings.end().isPresent() ? Optional.empty() : Optional.of(settings.listedEvery());
     }
 
+    /** {@inheritDoc} The brokers are asked through the client of a worker, if this process has one. */
+    @Override
+    public Optional<Refresh> refreshPartitions() {
+        return Optional.of(lister.refresh(() -> fetchers.values().stream().anyMatch(Fetcher::serveLister)));
+    }
+
     /** Returns true, because a broker that has just started may omit topics from its list. */
     @Override
     public boolean remembersPartitions() {
@@ -373,7 +380,7 @@ public final class KafkaSource<T> implements Source<T> {
         fetchers.values().removeIf(Fetcher::isClosed);
         var fetcher = fetchers.get(Thread.currentThread());
         if (fetcher == null || !fetcher.accepts(partition)) {
-            fetcher = new Fetcher(settings, firstEnds);
+            fetcher = new Fetcher(settings, firstEnds, lister);
             fetchers.put(Thread.currentThread(), fetcher);
         }
         var feed = fetcher.open(partition, request, readAhead);

@@ -2,6 +2,7 @@ package dev.gyre.kafka;
 
 import dev.gyre.core.Problem;
 import dev.gyre.stream.connector.ReadAhead;
+import dev.gyre.stream.connector.RefreshRequests;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ final class PartitionFeed {
     private final ReadRequest request;
     private final ReadAhead.Queue<FetchedBatch> queue;
     private final TombstoneWatch tombstones;
+    private final RefreshRequests refreshes = new RefreshRequests();
 
     private volatile Position.@Nullable At origin;
     private volatile long outOfRange = -1;
@@ -47,6 +49,11 @@ final class PartitionFeed {
 
     ReadAhead.Queue<FetchedBatch> queue() {
         return queue;
+    }
+
+    /** Returns the requests for a new {@link #endOffset}. */
+    RefreshRequests refreshes() {
+        return refreshes;
     }
 
     TombstoneWatch tombstones() {

@@ -2,11 +2,16 @@ package dev.gyre.kafka;
 
 import dev.gyre.core.Problem;
 import dev.gyre.stream.api.OperatorProblem;
+import dev.gyre.stream.api.Refresh;
+import dev.gyre.stream.connector.RefreshRequests;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -20,8 +25,12 @@ import org.jspecify.annotations.Nullable;
  * fails, the job continues with the partitions that it knows.
  */
 final class PartitionLister {
+    /** The time after which a listing that event time waits for is requested again. */
+    private static final Duration RETRY = Duration.ofSeconds(1);
+
     private final SourceSettings settings;
 
+    private final RefreshRequests refreshes = new RefreshRequests();
     private @Nullable List<String> known;
     private @Nullable CompletableFuture<List<TopicPartition>> pending;
     private volatile List<Problem> warnings = List.of();
@@ -91,10 +100,13 @@ final class PartitionLister {
     private synchronized CompletableFuture<List<TopicPartition>> listing() {
         if (pending == null) {
             boolean isFirst = known == null;
+            long served = refreshes.latest();
             pending = CompletableFuture.supplyAsync(
                     () -> {
                         try (var brokers = new Brokers(settings.properties())) {
-                            return list(brokers, isFirst);
+                            var partitions = list(brokers, isFirst);
+                            listed(partitions, served);
+                            return partitions;
                         }
                     },
                     task -> Thread.ofPlatform()
@@ -103,6 +115,46 @@ final class PartitionLister {
                             .start(task));
         }
         return pending;
+    }
+
+    /**
+     * Asks for a listing that begins after this call. It is repeated until it succeeds.
+     *
+     * @param delegate asks a thread that already has a client to call {@link #refreshWith}, and returns false if there is none
+     */
+    Refresh refresh(BooleanSupplier delegate) {
+        var refresh = refreshes.add();
+        var dueNanos = new AtomicLong(System.nanoTime());
+        return () -> {
+            if (!refresh.isDone() && System.nanoTime() - dueNanos.get() >= 0) {
+                dueNanos.set(System.nanoTime() + RETRY.toNanos());
+                if (!delegate.getAsBoolean()) {
+                    listAgain();
+                }
+            }
+            return refresh.isDone();
+        };
+    }
+
+    private synchronized void listAgain() {
+        if (pending != null && pending.isDone() && known != null) {
+            var unused = partitions(); // keeps the result, or warns of the failure
+        }
+        var unused = listing();
+    }
+
+    /** Lists the partitions on the calling thread for the requests so far. */
+    void refreshWith(Brokers brokers) {
+        long served = refreshes.latest();
+        listed(list(brokers, false), served);
+    }
+
+    /** The job gets this result at once, and need not wait for a listing that began earlier. */
+    private synchronized void listed(List<TopicPartition> partitions, long served) {
+        if (refreshes.isPending()) {
+            pending = CompletableFuture.completedFuture(partitions);
+            refreshes.complete(served);
+        }
     }
 
     /**

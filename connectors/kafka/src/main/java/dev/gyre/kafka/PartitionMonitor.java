@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -30,6 +31,8 @@ import org.slf4j.Logger;
  * <p>It also resolves the offset at which each partition is read: when it is opened, and when its position has become
  * unusable. Nothing is fetched from a partition before its topic id has been checked. While the brokers do not answer,
  * the monitor keeps trying.
+ *
+ * <p>Between its checks, it asks for the end offsets and the partitions that event time waits for.
  */
 final class PartitionMonitor implements BackgroundThread.Task {
     private static final Logger log = SafeLogger.of(PartitionMonitor.class);
@@ -37,10 +40,16 @@ final class PartitionMonitor implements BackgroundThread.Task {
     /** The pause between two checks, which is how stale the lag and the status of a partition may be. */
     static final Duration INTERVAL = Duration.ofSeconds(1);
 
+    /** The least time between two requests for event time, which bounds the load on the brokers. */
+    private static final Duration REFRESH_PAUSE = Duration.ofMillis(10);
+
     private final SourceSettings settings;
     private final FirstEnds firstEnds;
     private final Collection<PartitionFeed> feeds;
     private final Runnable onChange;
+    private final PartitionLister lister;
+    private final AtomicBoolean isCheckWanted = new AtomicBoolean(true);
+    private final AtomicBoolean isListingWanted = new AtomicBoolean();
 
     /** A partition that exists and has a leader. */
     private record Online(PartitionFeed feed, String topicId) {
@@ -54,26 +63,61 @@ final class PartitionMonitor implements BackgroundThread.Task {
      *
      * @param onChange run when a partition has a new origin, or has disappeared or returned
      */
-    PartitionMonitor(SourceSettings settings, FirstEnds firstEnds, Collection<PartitionFeed> feeds, Runnable onChange) {
+    PartitionMonitor(
+            SourceSettings settings,
+            FirstEnds firstEnds,
+            PartitionLister lister,
+            Collection<PartitionFeed> feeds,
+            Runnable onChange) {
+        this.lister = lister;
         this.settings = settings;
         this.firstEnds = firstEnds;
         this.feeds = feeds;
         this.onChange = onChange;
     }
 
+    /** Makes the next wake-up check all partitions. */
+    void checkSoon() {
+        isCheckWanted.set(true);
+    }
+
+    /** Makes the next wake-up list the partitions. */
+    void listSoon() {
+        isListingWanted.set(true);
+    }
+
     @Override
     public void run(BackgroundThread self) throws InterruptedException {
         try (var brokers = new Brokers(settings.properties())) {
+            long checkedNanos = System.nanoTime();
             while (!self.isClosed()) {
+                boolean isCheck =
+                        isCheckWanted.getAndSet(false) || System.nanoTime() - checkedNanos >= INTERVAL.toNanos();
                 try {
-                    check(brokers, List.copyOf(feeds));
+                    if (isListingWanted.getAndSet(false)) {
+                        lister.refreshWith(brokers);
+                    }
+                    if (isCheck) {
+                        check(brokers, List.copyOf(feeds));
+                    } else {
+                        findEnds(
+                                brokers,
+                                feeds.stream()
+                                        .filter(feed -> feed.refreshes().isPending() && feed.endOffset() >= 0)
+                                        .toList());
+                    }
                 } catch (KafkaException e) {
                     if (!KafkaErrors.isTransient(e)) {
                         throw e;
                     }
                     log.debug("the brokers have not answered", e); // the partitions report their silence
                 }
-                self.pause(INTERVAL);
+                if (isCheck) {
+                    checkedNanos = System.nanoTime();
+                } else {
+                    Thread.sleep(REFRESH_PAUSE);
+                }
+                self.pause(INTERVAL.minusNanos(System.nanoTime() - checkedNanos));
             }
         } catch (KafkaException e) {
             throw KafkaErrors.of(settings.topics() + " cannot be read", settings.properties(), e);
@@ -91,6 +135,7 @@ final class PartitionMonitor implements BackgroundThread.Task {
             if (topic == null
                     || feed.partition().partition() >= topic.partitions().size()) {
                 setExists(feed, false);
+                feed.refreshes().complete(feed.refreshes().latest()); // it now counts as behind, or as gone
             } else if (hasLeader(topic, feed.partition())) {
                 var one = new Online(feed, id(topic));
                 online.add(one);
@@ -107,11 +152,23 @@ final class PartitionMonitor implements BackgroundThread.Task {
                     .forEach((topic, some) -> findHorizons(finder, brokers.tombstoneRetention(topic), some));
         }
         resolve(finder, unresolved, latest(finder, unresolved, topics.values()));
+        findEnds(brokers, online.stream().map(Online::feed).toList());
+    }
+
+    private static void findEnds(Brokers brokers, List<PartitionFeed> asked) {
+        var served = asked.stream().map(feed -> feed.refreshes().latest()).toList();
         // The high watermark includes open transactions: a partition that waits for one has not caught up.
         var ends = brokers.offsets(
-                online.stream().map(Online::partition).toList(), OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
-        for (var one : online) {
-            Optional.ofNullable(ends.get(one.partition())).ifPresent(one.feed()::answered);
+                asked.stream().map(PartitionFeed::partition).toList(),
+                OffsetSpec.latest(),
+                IsolationLevel.READ_UNCOMMITTED);
+        for (int i = 0; i < asked.size(); i++) {
+            var feed = asked.get(i);
+            var end = ends.get(feed.partition());
+            if (end != null) {
+                feed.answered(end);
+                feed.refreshes().complete(served.get(i));
+            }
         }
     }
 

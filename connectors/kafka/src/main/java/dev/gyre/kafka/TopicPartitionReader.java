@@ -9,6 +9,7 @@ import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.RawRecord;
 import dev.gyre.stream.api.ReadStatus;
+import dev.gyre.stream.api.Refresh;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.api.TransientFailure;
 import java.time.Duration;
@@ -184,6 +185,11 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
         long end = feed.endOffset();
         boolean isCaughtUp = batch != null && end >= 0 && batch.after().offset() >= end && feed.outOfRange() < 0;
         return isCaughtUp ? ReadStatus.CAUGHT_UP : ReadStatus.BEHIND;
+    }
+
+    @Override
+    public Optional<Refresh> refreshStatus() {
+        return Optional.of(feed.isGone() ? Refresh.DONE : fetcher.refreshEnd(feed));
     }
 
     @Override

@@ -26,6 +26,9 @@ record ChangeFetcher(Capture capture, Feed feed, Setup setup) implements Backgro
     /** The time between two checks of the slot and of one table. Each also tells the server that this client is alive. */
     private static final Duration CHECK = Duration.ofSeconds(1);
 
+    /** The least time between two queries for the end of the log that event time asks for. */
+    private static final Duration REFRESH_PAUSE = Duration.ofMillis(50);
+
     /** Checks that the tables can be captured, before a job starts. */
     static void checkTables(Capture capture) {
         try (var control = capture.connect()) {
@@ -211,6 +214,7 @@ record ChangeFetcher(Capture capture, Feed feed, Setup setup) implements Backgro
             feed.measure(slot);
             feed.status = ReadStatus.BEHIND;
             long checkedNanos = System.nanoTime();
+            long refreshedNanos = checkedNanos;
             while (!self.isClosed()) {
                 if (System.nanoTime() - checkedNanos >= CHECK.toNanos()) {
                     publication.keepTablesWritable();
@@ -218,6 +222,10 @@ record ChangeFetcher(Capture capture, Feed feed, Setup setup) implements Backgro
                     catalog.refreshNext();
                     stream.forceUpdateStatus();
                     checkedNanos = System.nanoTime();
+                }
+                if (feed.refreshes.isPending() && System.nanoTime() - refreshedNanos >= REFRESH_PAUSE.toNanos()) {
+                    refreshStatus(slot, stream);
+                    refreshedNanos = System.nanoTime();
                 }
                 advancer.confirm(stream);
                 if (!decoder.isInTransaction() && advancer.needsInterruption()) {
@@ -233,6 +241,16 @@ record ChangeFetcher(Capture capture, Feed feed, Setup setup) implements Backgro
         } finally {
             feed.invisibleSinceNanos = OptionalLong.empty();
         }
+    }
+
+    private void refreshStatus(Slot slot, PGReplicationStream stream) throws SQLException {
+        long served = feed.refreshes.latest();
+        feed.measure(slot);
+        if (feed.position().lsn() < feed.endLsn) {
+            feed.status = ReadStatus.BEHIND;
+            stream.forceUpdateStatus(); // the reply says how far the server has sent its log
+        }
+        feed.refreshes.complete(served);
     }
 
     /** Decodes the next entry of the log. Returns false if there is none yet, or if it must wait. */

@@ -6,6 +6,7 @@ import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.ReadStatus;
+import dev.gyre.stream.api.Refresh;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.connector.BackgroundThread;
 import dev.gyre.stream.connector.ReadAhead;
@@ -85,6 +86,11 @@ final class ChangeReader<T> implements Source.Partition<T> {
     @Override
     public ReadStatus statusAfterPoll() {
         return hasSteps() ? ReadStatus.BEHIND : feed.status;
+    }
+
+    @Override
+    public Optional<Refresh> refreshStatus() {
+        return Optional.of(feed.refreshes.add());
     }
 
     /** {@inheritDoc} The bytes of the log are those of all tables. */

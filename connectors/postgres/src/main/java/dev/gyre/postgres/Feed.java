@@ -3,6 +3,7 @@ package dev.gyre.postgres;
 import dev.gyre.core.Problem;
 import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.connector.ReadAhead;
+import dev.gyre.stream.connector.RefreshRequests;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,9 @@ final class Feed {
     private static final int BATCH_BYTES = 256 << 10;
 
     final ReadAhead.Queue<List<Step>> queue;
+
+    /** The requests for a new {@link #endLsn}. */
+    final RefreshRequests refreshes = new RefreshRequests();
 
     /** The position of the last committed snapshot, up to which the slot may advance. */
     volatile Position committed = Position.START;

@@ -5,6 +5,7 @@ import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.ReadStatus;
+import dev.gyre.stream.api.Refresh;
 import dev.gyre.stream.api.Source;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +46,11 @@ record SlowedSource<T>(Source<T> source) implements Source<T> {
             @Override
             public ReadStatus statusAfterPoll() {
                 return partition.statusAfterPoll();
+            }
+
+            @Override
+            public Optional<Refresh> refreshStatus() {
+                return partition.refreshStatus();
             }
 
             @Override

@@ -6,6 +6,7 @@ import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.RawRecord;
 import dev.gyre.stream.api.ReadStatus;
+import dev.gyre.stream.api.Refresh;
 import dev.gyre.stream.api.Source;
 import java.time.Duration;
 import java.util.List;
@@ -63,7 +64,12 @@ final class RateLimitedSource<T> implements Source<T> {
 
             @Override
             public ReadStatus statusAfterPoll() {
-                return partition.statusAfterPoll();
+                return nowNanos.getAsLong() < freeAtNanos ? ReadStatus.BEHIND : partition.statusAfterPoll();
+            }
+
+            @Override
+            public Optional<Refresh> refreshStatus() {
+                return partition.refreshStatus();
             }
 
             @Override

@@ -61,6 +61,7 @@ import java.util.Optional;
  * <ul>
  *   <li>Name in each {@linkplain Partition#position position} what it points into, and check that on resuming.
  *   <li>Distinguish "no records" from "cannot read" in {@link Partition#statusAfterPoll}.
+ *   <li>Implement {@link Partition#refreshStatus} if it fetches in the background, and {@link #refreshPartitions} if it grows.
  *   <li>Report its {@linkplain Partition#inputLag lag}.
  *   <li>Report a partition that has been deleted as {@link ReadStatus#GONE}, and one that the program has stopped
  *       asking for through {@link #selectsPartition}.
@@ -94,6 +95,22 @@ public interface Source<T> {
      */
     default boolean canListPartitions() {
         return true;
+    }
+
+    /**
+     * Begins a listing outside the {@linkplain #listedEvery interval}. The job calls this before it lets the watermark advance,
+     * so that the records of a new partition are not late. When the result is done, {@link #partitions} must include every
+     * partition that existed at this call. The job then lists the source at once, which may be a hundred times a second while
+     * records arrive; a source for which that is too often delays the result.
+     *
+     * <p>The default implementation returns empty. The watermark then waits for a new partition only from the regular listing
+     * that finds it.
+     *
+     * @return {@link Refresh#DONE} if {@code partitions} itself asks the external system
+     * @since 0.5.0
+     */
+    default Optional<Refresh> refreshPartitions() {
+        return Optional.empty();
     }
 
     /**
@@ -255,6 +272,23 @@ public interface Source<T> {
          */
         default ReadStatus statusAfterPoll() {
             return ReadStatus.CAUGHT_UP;
+        }
+
+        /**
+         * Begins to ask the external system where this partition ends. The job calls this before it lets the watermark pass a
+         * silent partition. When the result is done, it polls the partition without regard to the wait that was asked for, and
+         * {@link #statusAfterPoll} must not be {@link ReadStatus#CAUGHT_UP} until all records that existed at this call have been
+         * emitted.
+         *
+         * <p>The default implementation returns empty, and the watermark then waits for the next regular poll. That is enough if
+         * {@code poll} itself asks the external system. A partition that has asked to wait for longer than both its idle timeout and
+         * a second is taken at its word: it has no records unless {@link #isReady} says so.
+         *
+         * @return {@link Refresh#DONE} if {@code poll} itself asks the external system, and may be called at any time
+         * @since 0.5.0
+         */
+        default Optional<Refresh> refreshStatus() {
+            return Optional.empty();
         }
 
         /**

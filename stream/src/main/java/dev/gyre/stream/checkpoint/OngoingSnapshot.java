@@ -80,6 +80,7 @@ public final class OngoingSnapshot implements GroupSnapshotOutput {
     /** The part of the previous snapshot, as long as this one may take over its keyed state. */
     private Optional<WrittenPart> previous;
 
+    private boolean followsClock;
     private boolean isFresh;
     private boolean isDone;
 
@@ -105,6 +106,11 @@ public final class OngoingSnapshot implements GroupSnapshotOutput {
         return snapshot;
     }
 
+    /** Declares that event time advances without records, so that a higher watermark alone is no change. */
+    public void overlookTime() {
+        followsClock = true;
+    }
+
     /** Makes the part record the present event time even if nothing else has changed. */
     public void recordExactTime() {
         previous = Optional.empty();
@@ -119,6 +125,7 @@ public final class OngoingSnapshot implements GroupSnapshotOutput {
     public void addArrivalTime(long time) {
         if (time != Operator.NO_TIME) {
             watermarks.put(RestoredState.ARRIVAL_TIME, time);
+            overlookTime();
         }
     }
 
@@ -362,8 +369,7 @@ public final class OngoingSnapshot implements GroupSnapshotOutput {
         writeDescription();
         write(RestoredState.WATERMARKS, watermarks);
         unkeyed.keep(Section.DATABASE_IMAGE);
-        // Arrival time that has passed without any effect is no change, because a restored worker reads the clock.
-        boolean followsClock = watermarks.containsKey(RestoredState.ARRIVAL_TIME);
+        // Time that has passed without any effect may pass again after a restore.
         if (unkeyed.areAsBefore(section -> followsClock && section.equals(RestoredState.WATERMARKS))) {
             upload.ifPresent(DatabaseFiles.Upload::keepFiles);
             index.finished(snapshot, before);

@@ -115,12 +115,12 @@ public final class RestoredState {
     }
 
     /**
-     * Keeps the lowest watermark of a stage. A worker that joined at the end of the input has none, which format 1
+     * Keeps the highest watermark of a stage. A worker that joined at the end of the input has none, which format 1
      * stores as the final watermark; both are ignored.
      */
     private void addWatermark(String stage, long watermark) {
         if (watermark != Operator.NO_TIME && watermark != Long.MAX_VALUE) {
-            // Workers differ only if one has stopped waiting for an idle input. Its keys must not go back in time.
+            // A part that has been repeated may have an earlier one. No key must go back in time.
             watermarks.merge(stage, watermark, Math::max);
         }
     }

@@ -37,9 +37,9 @@ final class InputChannel {
         watermark = Math.max(watermark, time);
     }
 
-    /** Returns whether this input's watermark holds back the merged one. */
-    boolean hasTime() {
-        return !isIdle && !isSuspended && !isJoining && !isAtEnd();
+    /** Returns whether the sender takes part in the job, and may send further watermarks. */
+    boolean isOpen() {
+        return !isSuspended && !isJoining && !isAtEnd();
     }
 
     /**

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * items are queued with {@link #offer}, and the stage takes the merged stream with {@link #poll}.
  * <ul>
  *   <li><b>Batches</b> are taken from the inputs in rotation. The order within each input is preserved.
- *   <li><b>Watermarks</b> are merged: one is emitted when the minimum over all inputs advances. Inputs that are idle,
- *       have ended or have left do not count. When all are idle, time advances to the highest of their watermarks, and
- *       it does so too before the final watermark.
+ *   <li><b>Watermarks</b> are merged: one is emitted when the minimum over all inputs advances. Inputs that have ended
+ *       or have left do not count. Nor do idle ones, unless their edge has been passed to {@link #goTogether}. Before the final
+ *       watermark, time advances to the highest of any input.
  *   <li><b>Barriers</b> are aligned: an input that has delivered a barrier is blocked until all have, and then the
  *       barrier is emitted. An input that has ended or is suspended counts as having delivered it. <b>Suspend</b> and
  *       <b>end</b> are likewise emitted once for all inputs.
@@ -85,21 +85,22 @@ public final class Intake {
     }
 
     /**
-     * Declares that all senders on {@code edge} derive their watermarks from the same upstream inputs. An idle sender
-     * on this edge is then still waited for while another is active: it has merely not yet received the same watermark,
-     * and the results that it emits on receiving it must not be late.
+     * Declares that all senders on {@code edge} keep sending watermarks while they are idle, and so are always waited for. Their
+     * {@link Item.Idle} then only says that their input is silent.
      */
     public void goTogether(int edge) {
-        watermarks.goTogether(edge);
+        watermarks.alwaysAwait(edge);
     }
 
     /**
-     * Declares that all sources of the watermarks on {@code leader} also lead to {@code edge}. While the former is active,
-     * an idle sender on the latter is then still waited for. Otherwise the end of a silence would take the shorter path
-     * first, and make the results on the longer one late.
+     * Has the same effect as {@code goTogether(edge)}.
+     *
+     * @deprecated use {@link #goTogether}
      */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public void wakesWith(int edge, int leader) {
-        watermarks.wakesWith(edge, leader);
+        goTogether(edge);
     }
 
     /**
@@ -181,9 +182,9 @@ public final class Intake {
         return hasEmittedIdle;
     }
 
-    /** Returns whether the watermark waits for some input. {@link Item.Idle} is emitted if all then become idle. */
+    /** Returns whether some input is not idle. {@link Item.Idle} is emitted if all then become idle. */
     public boolean isActive() {
-        return !hasEmittedIdle && watermarks.isAnyAwaited();
+        return !hasEmittedIdle && watermarks.isAnyActive();
     }
 
     /** Returns whether all senders have left the job. */
@@ -457,16 +458,18 @@ public final class Intake {
     }
 
     private void advance() {
-        if (watermarks.isAnyAwaited()) {
-            advanceTo(watermarks.least());
-        } else if (watermarks.isAnyIdle()) { // idle inputs may send again, so this is not the end of time
+        long least = watermarks.least();
+        boolean isSilent = !watermarks.isAnyActive() && watermarks.isAnyIdle();
+        if (least < Long.MAX_VALUE) {
+            advanceTo(least);
+        } else if (isSilent) { // idle inputs may send again, so this is not the end of time
             advanceTo(watermarks.latest());
-            if (!hasEmittedIdle) {
-                hasEmittedIdle = true;
-                output.add(new Item.Idle());
-            }
         } else if (watermarks.areAllAtEnd()) {
             advanceTo(Long.MAX_VALUE);
+        }
+        if (isSilent && !hasEmittedIdle) {
+            hasEmittedIdle = true;
+            output.add(new Item.Idle());
         }
     }
 

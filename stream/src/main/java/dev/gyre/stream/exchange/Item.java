@@ -27,7 +27,7 @@ public sealed interface Item permits Records, Item.Control {
     record Epoch(long time) implements Control {}
 
     /**
-     * Marks the sender as idle. Its watermark is not waited for until it sends a record or a watermark again.
+     * Marks the sender as idle, until it sends a record or a watermark again. See {@link Intake} for the effect on watermarks.
      *
      * @hidden
      */

@@ -2,76 +2,52 @@ package dev.gyre.stream.exchange;
 
 import java.util.BitSet;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
-/** Combines the watermarks of an intake's inputs, taking into account those that are idle, joining or finished. */
+/**
+ * Combines the watermarks of an intake's inputs, taking into account those that are joining or finished.
+ *
+ * <p>A job waits for every input that has watermarks, whether or not it is idle: a silent stream is moved on at its source. An
+ * idle input is skipped only on the other edges, such as those of late records.
+ */
 final class WatermarkMerger {
     private final List<InputChannel> inputs;
-    /** The edges whose senders share their upstream watermarks; see {@link Intake#goTogether}. */
-    private final BitSet sharedEdges = new BitSet();
 
-    /** By edge, the other edges whose activity it is going to share; see {@link Intake#wakesWith}. */
-    private final Map<Integer, BitSet> leaders = new TreeMap<>();
+    /** The edges whose senders are waited for even while they are idle. */
+    private final BitSet timedEdges = new BitSet();
 
     /** Creates a merger over a live list of inputs, which may be added and removed later. */
     WatermarkMerger(List<InputChannel> inputs) {
         this.inputs = inputs;
     }
 
-    void goTogether(int edge) {
-        sharedEdges.set(edge);
+    void alwaysAwait(int edge) {
+        timedEdges.set(edge);
     }
 
-    void wakesWith(int edge, int leader) {
-        leaders.computeIfAbsent(edge, first -> new BitSet()).set(leader);
-    }
-
-    /** Returns whether any input holds back the merged watermark. */
-    boolean isAnyAwaited() {
-        for (var input : inputs) { // no stream: this runs for every watermark
-            if (isAwaited(input)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Returns the lowest watermark of the inputs that are waited for. */
+    /** Returns the lowest watermark of the inputs that are waited for, or {@link Long#MAX_VALUE} if there are none. */
     long least() {
         long least = Long.MAX_VALUE;
-        for (var input : inputs) {
-            if (isAwaited(input)) {
+        for (var input : inputs) { // no stream: this runs for every watermark
+            if (input.isOpen() && (!input.isIdle || timedEdges.get(input.edge))) {
                 least = Math.min(least, input.watermark);
             }
         }
         return least;
     }
 
-    private boolean isAwaited(InputChannel input) {
-        return input.hasTime() || isBehind(input) || isWaking(input);
-    }
-
-    /** Returns whether an idle input has yet to catch up with another sender on its shared edge. */
-    private boolean isBehind(InputChannel input) {
-        return isIdle(input)
-                && sharedEdges.get(input.edge)
-                && inputs.stream().anyMatch(other -> other.edge == input.edge && (other.hasTime() || other.isAtEnd()));
-    }
-
-    /** Returns whether an idle input has yet to hear from a source whose activity has already arrived on another edge. */
-    private boolean isWaking(InputChannel input) {
-        var edges = isIdle(input) ? leaders.get(input.edge) : null;
-        return edges != null && inputs.stream().anyMatch(other -> edges.get(other.edge) && other.hasTime());
-    }
-
-    private static boolean isIdle(InputChannel input) {
-        return input.isIdle && !input.isClosed() && !input.isJoining && !input.isAtEnd();
+    /** Returns whether any input may send again, and has not said that it is idle. */
+    boolean isAnyActive() {
+        for (var input : inputs) {
+            if (input.isOpen() && !input.isIdle) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns whether any input is idle but may send again. */
     boolean isAnyIdle() {
-        return inputs.stream().anyMatch(WatermarkMerger::isIdle);
+        return inputs.stream().anyMatch(input -> input.isOpen() && input.isIdle);
     }
 
     /** Returns whether all inputs that count have ended or sent the final watermark. */
@@ -80,33 +56,18 @@ final class WatermarkMerger {
                 && inputs.stream().anyMatch(InputChannel::isAtEnd);
     }
 
-    /**
-     * Returns the watermark to use when all inputs are idle: the highest of theirs. Otherwise the windows that fire
-     * would depend on which input went idle last. A shared edge contributes its lowest watermark, because its slowest
-     * sender has yet to emit the results up to the others' watermark.
-     */
+    /** Returns the watermark to use when all inputs are skipped: the highest, whichever of them went idle last. */
     long latest() {
-        long latest = InputChannel.NONE;
-        for (var input : inputs) {
-            if (isIdle(input)) {
-                latest = Math.max(latest, sharedEdges.get(input.edge) ? leastIdle(input.edge) : input.watermark);
-            }
-        }
-        return latest;
-    }
-
-    private long leastIdle(int edge) {
         return inputs.stream()
-                .filter(input -> input.edge == edge && isIdle(input))
+                .filter(InputChannel::isOpen)
                 .mapToLong(input -> input.watermark)
-                .min()
+                .max()
                 .orElse(InputChannel.NONE);
     }
 
     /**
-     * Returns the highest watermark that any worker can have reached when the markers are aligned. Without idle inputs,
-     * all workers have the same one. A worker that saw an input as idle may be ahead of one that saw it as active, and
-     * key groups move between them with their watermarks, so all must advance to this value.
+     * Returns the highest watermark that any worker can have reached when the markers are aligned. Unless an input has been
+     * skipped, all workers have the same one. Key groups move between them with their watermarks, so all advance to this value.
      */
     long agreed() {
         long least = Long.MAX_VALUE;
@@ -116,20 +77,11 @@ final class WatermarkMerger {
                 continue;
             }
             highest = Math.max(highest, input.watermark);
-            if (!mayBeSkipped(input)) {
+            if (!input.wasIdle || timedEdges.get(input.edge)) {
                 least = Math.min(least, input.watermark);
             }
         }
         return least == Long.MAX_VALUE ? highest : least;
-    }
-
-    /** Returns whether a worker can have advanced past an input. Only another edge can take it past a shared one. */
-    private boolean mayBeSkipped(InputChannel input) {
-        return sharedEdges.get(input.edge)
-                ? inputs.stream().anyMatch(other -> other.edge != input.edge)
-                        && inputs.stream()
-                                .allMatch(other -> other.edge != input.edge || other.wasIdle || other.isAtEnd())
-                : input.wasIdle;
     }
 
     /**

@@ -8,6 +8,7 @@ import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.ReadStatus;
+import dev.gyre.stream.api.Refresh;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.io.FileFormat;
 import java.nio.file.Path;
@@ -394,6 +395,11 @@ public final class FileSourcePartition<T> implements Source.Partition<T> {
     @Override
     public ReadStatus statusAfterPoll() {
         return status;
+    }
+
+    @Override
+    public Optional<Refresh> refreshStatus() {
+        return Optional.of(Refresh.DONE);
     }
 
     /** Returns the bytes that are left on disk. It is an estimate if files are compressed, or have not been listed. */

@@ -61,6 +61,8 @@ public final class InputFolderScanner {
     /** For the name of each renamed file, the number of listings from which it is still withheld. */
     private TreeMap<String, Integer> withheld = new TreeMap<>();
 
+    private boolean isExtraListing;
+
     public InputFolderScanner(Path path, FileNameFilter filter) {
         this.path = path;
         this.filter = filter;
@@ -77,11 +79,17 @@ public final class InputFolderScanner {
         return unopened.remove(name);
     }
 
+    /** Notes that the next call of {@link #newNames} is outside the interval, and so gives no reader time to notice a rename. */
+    public synchronized void expectExtraListing() {
+        isExtraListing = true;
+    }
+
     /** Returns the names of the input files for periodic discovery, withholding those that were just renamed. */
     public synchronized List<String> newNames() {
         var now = list();
         var rounds = new TreeMap<String, Integer>();
-        withheld.forEach((name, left) -> rounds.put(name, left - 1));
+        withheld.forEach((name, left) -> rounds.put(name, isExtraListing ? left : left - 1));
+        isExtraListing = false;
         announced.forEach((name, before) -> {
             var here = now.files.get(name);
             if (here == null || here.id() != before.id()) {

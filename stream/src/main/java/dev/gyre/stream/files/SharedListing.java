@@ -63,6 +63,11 @@ final class SharedListing {
         }
     }
 
+    /** Makes sure that the next listing of each partition begins after this call. */
+    synchronized void expire() {
+        current = null;
+    }
+
     /** Returns the entries by name, from a listing that {@code partition} has not had yet. This method blocks. */
     SortedMap<String, FileStore.Entry> next(int partition, long nowNanos) {
         return roundFor(partition, nowNanos).files(input);

@@ -6,9 +6,11 @@ import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.RawRecord;
+import dev.gyre.stream.api.Refresh;
 import dev.gyre.stream.api.TransientFailure;
 import dev.gyre.stream.connector.BackgroundThread;
 import dev.gyre.stream.connector.ReadAhead;
+import dev.gyre.stream.connector.RefreshRequests;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -38,6 +40,9 @@ final class StoreFetcher<T> implements BackgroundThread.Task {
 
     private static final Duration WAIT_FOR_ROOM = Duration.ofSeconds(1);
 
+    /** The least time between two listings that event time asks for, because a store charges for each. */
+    private static final Duration REFRESH_PAUSE = Duration.ofSeconds(1);
+
     private static final Logger log = SafeLogger.of(StoreFetcher.class);
 
     private final StoreInput<T> input;
@@ -45,6 +50,7 @@ final class StoreFetcher<T> implements BackgroundThread.Task {
     private final int partition;
     private final ReadAhead.Queue<ReadBatch<T>> queue;
     private final Retries retries = new Retries();
+    private final RefreshRequests refreshes = new RefreshRequests();
 
     /** The position after the last batch in the queue. */
     private final ReadProgress progress;
@@ -74,6 +80,12 @@ final class StoreFetcher<T> implements BackgroundThread.Task {
         return isCaughtUp;
     }
 
+    /** Asks for a listing that begins after this call. The refresh is done when the queue has received all its files. */
+    Refresh refresh() {
+        listing.expire();
+        return refreshes.add();
+    }
+
     Optional<String> outage() {
         return retries.outage();
     }
@@ -91,16 +103,31 @@ final class StoreFetcher<T> implements BackgroundThread.Task {
     public void run(BackgroundThread self) {
         try {
             do {
+                long served = refreshes.latest();
                 readNewFiles(self);
                 isCaughtUp = !self.isClosed();
+                refreshes.complete(served);
             } while (input.following().isPresent()
-                    && pause(self, input.following().get()));
+                    && awaitNextListing(self, input.following().get()));
             self.close();
         } catch (TransientFailure e) {
             if (!self.isClosed()) {
                 throw e;
             }
         }
+    }
+
+    private boolean awaitNextListing(BackgroundThread self, Duration interval) {
+        long sinceNanos = System.nanoTime();
+        while (!self.isClosed()) {
+            var wait = refreshes.isPending() && REFRESH_PAUSE.compareTo(interval) < 0 ? REFRESH_PAUSE : interval;
+            var left = wait.minusNanos(System.nanoTime() - sinceNanos);
+            if (!left.isPositive()) {
+                return true;
+            }
+            var unused = pause(self, left);
+        }
+        return false;
     }
 
     private static boolean pause(BackgroundThread self, Duration time) {

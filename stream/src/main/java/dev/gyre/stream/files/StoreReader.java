@@ -6,6 +6,7 @@ import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.ReadStatus;
+import dev.gyre.stream.api.Refresh;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.connector.BackgroundThread;
 import dev.gyre.stream.connector.ReadAhead;
@@ -74,6 +75,13 @@ final class StoreReader<T> implements Source.Partition<T> {
     @Override
     public boolean isReady() {
         return !queue.isEmpty() || thread.hasFailed();
+    }
+
+    @Override
+    public Optional<Refresh> refreshStatus() {
+        var refresh = fetcher.refresh();
+        wake();
+        return Optional.of(refresh);
     }
 
     @Override

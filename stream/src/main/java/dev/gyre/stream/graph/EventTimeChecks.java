@@ -3,15 +3,17 @@ package dev.gyre.stream.graph;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.operator.ArrivalStamper;
 import dev.gyre.stream.operator.BroadcastMode;
+import dev.gyre.stream.operator.LateSplit;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.WatermarkGenerator;
 import java.util.ArrayDeque;
-import java.util.HashSet;
+import java.util.BitSet;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Checks, made while a job is built, that operators which depend on watermarks will receive them. */
@@ -32,6 +34,14 @@ public final class EventTimeChecks {
         @Override
         public Operator create(Vertex.Site site, Operator next) {
             return new ArrivalStamper(intervalNanos, next);
+        }
+    }
+
+    /** The factory of the branch that passes on the late records of one input. */
+    record LateFactory(int side) implements Vertex.OperatorFactory {
+        @Override
+        public Operator create(Vertex.Site site, Operator next) {
+            return new LateSplit.TooLate(side, next);
         }
     }
 
@@ -124,30 +134,34 @@ public final class EventTimeChecks {
         return EventTime.plus(EventTime.plus(disorder, jump), 1);
     }
 
-    /** Returns the other inputs of {@code vertex} whose watermarks all stem from generators that also lead to this input. */
-    public static List<Integer> inputsThatWake(Vertex vertex, int input) {
-        var inputs = timeInputs(vertex);
-        var own = input < inputs.size() ? nearestGenerators(inputs.get(input)) : Set.<Vertex>of();
-        return IntStream.range(0, inputs.size())
-                .filter(other ->
-                        other != input && !own.isEmpty() && own.containsAll(nearestGenerators(inputs.get(other))))
-                .boxed()
-                .toList();
+    /** Returns the generators whose watermarks reach {@code vertex}, in the order of their ids. */
+    public static List<Vertex> timekeepersOf(Vertex vertex) {
+        return origins(vertex).stream().filter(EventTimeChecks::isGenerator).toList();
     }
 
-    /** Returns the generators whose watermarks reach {@code vertex}, or in their absence the sources. */
-    private static Set<Vertex> nearestGenerators(Vertex vertex) {
-        var found = new HashSet<Vertex>();
-        var visited = new HashSet<Vertex>();
+    /** Returns whether all records of {@code vertex} have been diverted as late, so that it has no watermarks before the end. */
+    public static boolean isLateStream(Vertex vertex) {
+        return origins(vertex).stream().allMatch(EventTimeChecks::isLateBranch);
+    }
+
+    /** Returns the nearest generator, branch of late records or source on each path to {@code vertex}. */
+    private static Collection<Vertex> origins(Vertex vertex) {
+        var found = new TreeMap<Integer, Vertex>();
+        var visited = new BitSet();
         for (var pending = new ArrayDeque<>(List.of(vertex)); !pending.isEmpty(); ) {
             var next = pending.remove();
-            if (isGenerator(next) || next.inputs().isEmpty()) {
-                found.add(next);
-            } else {
-                timeInputs(next).stream().filter(visited::add).forEach(pending::add);
+            if (isGenerator(next) || isLateBranch(next) || next.inputs().isEmpty()) {
+                found.put(next.id(), next);
+            } else if (!visited.get(next.id())) {
+                visited.set(next.id());
+                pending.addAll(timeInputs(next));
             }
         }
-        return found;
+        return found.values();
+    }
+
+    private static boolean isLateBranch(Vertex vertex) {
+        return vertex.part() instanceof Vertex.Part.Applies(var factory) && factory instanceof LateFactory;
     }
 
     private static void addUpstream(Vertex vertex, Set<Vertex> upstream) {
@@ -158,7 +172,7 @@ public final class EventTimeChecks {
         }
     }
 
-    private static boolean isGenerator(Vertex vertex) {
+    static boolean isGenerator(Vertex vertex) {
         return vertex.part() instanceof Vertex.Part.Applies(var factory)
                 && (factory instanceof WatermarkFactory || factory instanceof ArrivalFactory);
     }

@@ -147,15 +147,6 @@ public final class Plan {
                 || vertex.inputs().stream().anyMatch(Plan::hasUpstreamExchange);
     }
 
-    /**
-     * Returns whether every path to {@code vertex} passes an exchange, so that its watermark is eventually the same on
-     * all workers.
-     */
-    public static boolean isBehindExchanges(Vertex vertex) {
-        return vertex.part() instanceof Vertex.Part.Exchanges
-                || (!vertex.inputs().isEmpty() && vertex.inputs().stream().allMatch(Plan::isBehindExchanges));
-    }
-
     /** Returns the number of key groups. */
     public int groups() {
         return groups;

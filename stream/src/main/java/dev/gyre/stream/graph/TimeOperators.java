@@ -45,7 +45,7 @@ public final class TimeOperators {
      * @param side the input that they arrived on: 0, or 1 for the right input of a join
      */
     public static Vertex tooLate(Graph graph, Vertex all, int side) {
-        return graph.stateless("late", (site, next) -> new LateSplit.TooLate(side, next), all);
+        return graph.stateless("late", new EventTimeChecks.LateFactory(side), all);
     }
 
     /** Returns a factory for the operator that aggregates tumbling, sliding or session windows. */

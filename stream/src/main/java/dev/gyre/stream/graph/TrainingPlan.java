@@ -5,6 +5,7 @@ import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.ReadStatus;
+import dev.gyre.stream.api.Refresh;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.io.LogSource;
 import dev.gyre.stream.io.Sinks;
@@ -39,6 +40,11 @@ public final class TrainingPlan {
         @Override
         public boolean canListPartitions() {
             return source.canListPartitions();
+        }
+
+        @Override
+        public Optional<Refresh> refreshPartitions() {
+            return source.refreshPartitions();
         }
 
         @Override
@@ -86,6 +92,11 @@ public final class TrainingPlan {
         @Override
         public ReadStatus statusAfterPoll() {
             return partition.statusAfterPoll();
+        }
+
+        @Override
+        public Optional<Refresh> refreshStatus() {
+            return partition.refreshStatus();
         }
 
         @Override

@@ -14,6 +14,7 @@ import dev.gyre.stream.stage.BufferDebloater;
 import dev.gyre.stream.stage.ExchangeStage;
 import dev.gyre.stream.stage.LookupStage;
 import dev.gyre.stream.stage.OperatorChain;
+import dev.gyre.stream.stage.RoundMember;
 import dev.gyre.stream.stage.StageListener;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,7 @@ public final class HostedExchangeStage extends HostedStage {
     private final Intake intake;
     private final ExchangeStage stage;
     private final List<Integer> senders;
+    private final Optional<RoundMember> rounds;
 
     /**
      * Creates the operators of {@code plan}, which is a stage of {@code whole}, and opens its sinks.
@@ -47,6 +49,12 @@ public final class HostedExchangeStage extends HostedStage {
                 ? new LookupStage(plan, site.worker(), senders, chain(), new HostListener(), wakeUp)
                 : new ExchangeStage(plan, site.worker(), senders, chain(), new HostListener());
         intake = stage.intake();
+        rounds = timeGroup().map(group -> new RoundMember(group, plan, chain(), Optional.empty()));
+    }
+
+    @Override
+    public Optional<RoundMember> rounds() {
+        return rounds;
     }
 
     private static Sender onlyTo(int own, Sender sender) {

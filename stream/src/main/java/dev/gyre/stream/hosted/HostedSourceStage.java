@@ -5,18 +5,18 @@ import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.graph.Plan;
-import dev.gyre.stream.graph.StageTraits;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.operator.AbstractSourceOutput;
 import dev.gyre.stream.operator.AbstractWatermarkGenerator;
 import dev.gyre.stream.operator.ArrivalClock;
 import dev.gyre.stream.operator.ArrivalStamper;
 import dev.gyre.stream.operator.Operator;
-import dev.gyre.stream.operator.PartitionEvent;
+import dev.gyre.stream.operator.PartitionSet;
 import dev.gyre.stream.stage.AdaptiveBatchSize;
 import dev.gyre.stream.stage.OperatorChain;
 import dev.gyre.stream.stage.PartitionReaders;
 import dev.gyre.stream.stage.PartitionTimes;
+import dev.gyre.stream.stage.RoundMember;
 import dev.gyre.stream.stage.SourceSample;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,8 +29,8 @@ import java.util.function.LongSupplier;
  * A hosted stage that begins with a source. The host assigns the partitions, stores their positions, and pauses those
  * that run ahead. All positions have the {@linkplain PartitionTimes event time} of their partition attached.
  *
- * <p>The host may stop calling {@link #read} at any time and without notice, for example under backpressure. A partition
- * therefore becomes idle only within that method, and never while it is paused or its next poll is due.
+ * <p>The host may stop calling {@link #read} at any time and without notice, for example under backpressure. The watermark
+ * does not pass a silent partition meanwhile, because that takes a poll.
  */
 public final class HostedSourceStage extends HostedStage {
     /** The position of a partition that appeared after its source was first listed, and has not been opened. */
@@ -47,7 +47,7 @@ public final class HostedSourceStage extends HostedStage {
     private final AdaptiveBatchSize batchSize = new AdaptiveBatchSize();
     private final TreeSet<String> paused = new TreeSet<>();
     private final List<String> newlyFinished = new ArrayList<>();
-    private boolean mayBeIdle;
+    private final Optional<RoundMember> rounds;
     private boolean hasSentIdle;
 
     /**
@@ -75,6 +75,8 @@ public final class HostedSourceStage extends HostedStage {
                 chain(),
                 PartitionTimes.of(whole, chain()),
                 partition -> paused.contains(partition) && !isIdle(partition));
+        partitions.setPartitionSet(PartitionSet.UNKNOWN);
+        rounds = timeGroup().map(group -> new RoundMember(group, plan, chain(), Optional.of(partitions)));
     }
 
     /** Returns the source with which a stage begins. */
@@ -83,6 +85,11 @@ public final class HostedSourceStage extends HostedStage {
             return source;
         }
         throw new InvariantViolation(plan.root() + " is not a source");
+    }
+
+    /** Returns whether the stage stamps records with the time of their arrival. */
+    public boolean hasArrivalTime() {
+        return !stampers.isEmpty();
     }
 
     /** Returns the time of the arrival clock, which the host must store, or {@link Operator#NO_TIME} if it is unused. */
@@ -98,14 +105,9 @@ public final class HostedSourceStage extends HostedStage {
         arrivals.raiseTo(reached);
     }
 
-    /**
-     * Takes note of a recent {@link HostedExchangeStage#watermark} of one of the {@linkplain StageTraits#nextExchanges next
-     * exchanges}, without which event time does not advance while the source is idle.
-     *
-     * @param stage the index of that stage in the plan
-     */
-    public void reportDownstream(int stage, long watermark) {
-        downstream().reported(stage, watermark);
+    @Override
+    public Optional<RoundMember> rounds() {
+        return rounds;
     }
 
     /**
@@ -134,11 +136,13 @@ public final class HostedSourceStage extends HostedStage {
     }
 
     /**
-     * Declares that all partitions that the source has listed are assigned, and that it may list more. From then on this
-     * instance does not hold back the watermark while it has no open partition.
+     * Declares that this instance has opened its share of the partitions that the source has listed. The watermark waits for the
+     * first call.
+     *
+     * @param mayGrow whether the source may list more
      */
-    public void allowIdleness() {
-        mayBeIdle = true;
+    public void assigned(boolean mayGrow) {
+        partitions.setPartitionSet(mayGrow ? PartitionSet.GROWING : PartitionSet.FIXED);
     }
 
     /** Pauses or resumes a partition. An idle partition is polled even if it is paused, to notice new records. */
@@ -167,12 +171,10 @@ public final class HostedSourceStage extends HostedStage {
                 announceNoPartitions();
                 return false;
             }
-            if (chain().wakeAt() <= now) {
-                partitions.holdUnpolled(now, partition -> areIdle(chain().watermarkGenerators(), partition));
-            }
+
             int asked = batchSize.size();
             if (!partitions.poll(now, asked)) {
-                head.partitionEvent(new PartitionEvent.Quiet(now));
+
                 return false;
             }
             batchSize.record(partitions.hadMore() ? asked : 1, clock.getAsLong() - now);
@@ -184,9 +186,9 @@ public final class HostedSourceStage extends HostedStage {
     }
 
     private void announceNoPartitions() {
-        if (mayBeIdle && !hasSentIdle) {
+        if (partitions.partitionSet() == PartitionSet.GROWING && !hasSentIdle) {
             hasSentIdle = true;
-            head.partitionEvent(new PartitionEvent.Exhausted());
+
             head.idle();
         }
     }
@@ -233,13 +235,9 @@ public final class HostedSourceStage extends HostedStage {
         return partitions.findings(false);
     }
 
-    /** Returns whether the watermark does not wait for a partition. It is false if the stage assigns no timestamps. */
+    /** Returns whether a partition is silent, so that the others need not stay near it. It is false if the stage assigns no timestamps. */
     public boolean isIdle(String partition) {
-        return areIdle(aligned, partition);
-    }
-
-    private static boolean areIdle(List<AbstractWatermarkGenerator> generators, String partition) {
-        return !generators.isEmpty() && generators.stream().allMatch(generator -> generator.isIdle(partition));
+        return !aligned.isEmpty() && aligned.stream().allMatch(generator -> generator.isSilent(partition));
     }
 
     /**
@@ -267,7 +265,7 @@ public final class HostedSourceStage extends HostedStage {
     /** Returns when {@link #read} has work, which may be in the past, or {@link Long#MAX_VALUE} if never. */
     @Override
     public long wakeAt() {
-        long earliest = Math.min(partitions.wakeAt(), chain().wakeAt());
+        long earliest = partitions.wakeAt();
         for (var stamper : stampers) {
             earliest = Math.min(earliest, stamper.wakeAt());
         }

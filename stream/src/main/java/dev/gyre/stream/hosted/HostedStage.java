@@ -14,7 +14,7 @@ import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Records;
 import dev.gyre.stream.graph.Broadcasts;
 import dev.gyre.stream.graph.Plan;
-import dev.gyre.stream.graph.StageTraits;
+import dev.gyre.stream.graph.TimeGroups;
 import dev.gyre.stream.manifest.Manifest;
 import dev.gyre.stream.operator.ExchangeOutlet;
 import dev.gyre.stream.operator.ItemTransport;
@@ -22,7 +22,9 @@ import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.stage.OperatorChain;
 import dev.gyre.stream.stage.OperatorNotice;
+import dev.gyre.stream.stage.RoundMember;
 import dev.gyre.stream.stage.SinkOperator;
+import dev.gyre.stream.time.TimeGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +59,7 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
     private final OperatorChain chain;
     private final KeyGroupSaver saver;
     private final Outlets outlets;
-    private final DownstreamWatermarks downstream;
+    private final Optional<TimeGroup> timeGroup;
 
     /** The host's transport for items that leave a stage. */
     @FunctionalInterface
@@ -107,8 +109,11 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
         this.dropped = whole.dropped();
         this.restored = new RestoredState(types);
         restored.readBroadcastsOf(whole);
-        this.downstream = new DownstreamWatermarks(StageTraits.nextExchanges(whole, plan));
-        this.outlets = new Outlets(site.assignment.workers(), sender, downstream);
+        this.timeGroup = TimeGroups.of(whole).stream()
+                .filter(group -> group.stages().contains(plan.index())
+                        && !group.streams().isEmpty())
+                .findFirst();
+        this.outlets = new Outlets(site.assignment.workers(), sender);
         var maker = new OperatorChain.Factory(
                 whole,
                 whole.site(site.worker),
@@ -124,14 +129,13 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
     }
 
     /** The transport behind the stage's outlets, which grants credit again as soon as it is used. */
-    private record Outlets(
-            List<Integer> workers, Sender sender, DownstreamWatermarks downstream, TreeMap<Integer, Outlet> byEdge)
+    private record Outlets(List<Integer> workers, Sender sender, TreeMap<Integer, Outlet> byEdge)
             implements ItemTransport {
         /** An outlet with, by worker, the number of records sent since the last grant. */
         record Outlet(ExchangeOutlet outlet, TreeMap<Integer, Integer> used) {}
 
-        Outlets(List<Integer> workers, Sender sender, DownstreamWatermarks downstream) {
-            this(workers, sender, downstream, new TreeMap<>());
+        Outlets(List<Integer> workers, Sender sender) {
+            this(workers, sender, new TreeMap<>());
         }
 
         void add(ExchangeOutlet outlet) {
@@ -148,17 +152,10 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
                     to.outlet.addCredit(worker, used);
                     to.used.remove(worker);
                 }
-            } else if (item instanceof Item.Epoch(long watermark)) {
-                downstream.sent(edge, watermark);
             }
             if (!(item instanceof Item.Barrier)) { // the host sends its own barriers
                 sender.send(edge, worker, item);
             }
-        }
-
-        @Override
-        public long downstreamWatermark(int edge) {
-            return downstream.at(edge);
         }
     }
 
@@ -171,9 +168,16 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
         return chain;
     }
 
-    final DownstreamWatermarks downstream() {
-        return downstream;
+    /** Returns the stages with which this one shares the rounds of event time, if it takes part in any. */
+    public final Optional<TimeGroup> timeGroup() {
+        return timeGroup;
     }
+
+    /**
+     * Returns the role of this instance in the rounds of its {@link #timeGroup}. The host runs one
+     * {@link dev.gyre.stream.time.RoundLeader} for each group, and carries the reports and the rounds.
+     */
+    public abstract Optional<RoundMember> rounds();
 
     /** Returns the names of the operators with keyed state, in the same order at all workers. */
     public final List<String> keyedOperatorNames() {

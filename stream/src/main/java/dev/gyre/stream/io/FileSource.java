@@ -2,6 +2,7 @@ package dev.gyre.stream.io;
 
 import dev.gyre.core.Problem;
 import dev.gyre.core.StorageException;
+import dev.gyre.stream.api.Refresh;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.files.FileLocator;
 import dev.gyre.stream.files.FileNameFilter;
@@ -102,6 +103,12 @@ public final class FileSource<T> implements Source<T> {
     @Override
     public Optional<Duration> listedEvery() {
         return options.isSingleFile() ? Optional.empty() : options.following();
+    }
+
+    @Override
+    public Optional<Refresh> refreshPartitions() {
+        folder.ifPresent(InputFolderScanner::expectExtraListing);
+        return Optional.of(Refresh.DONE);
     }
 
     /** Returns true, so that reading resumes in a file that disappears and returns. */

@@ -4,6 +4,7 @@ import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.ReadStatus;
+import dev.gyre.stream.api.Refresh;
 import dev.gyre.stream.api.Source;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -219,6 +220,11 @@ public final class LogSource<E> implements Source<E> {
         @Override
         public ReadStatus statusAfterPoll() {
             return status;
+        }
+
+        @Override
+        public Optional<Refresh> refreshStatus() {
+            return Optional.of(Refresh.DONE);
         }
 
         @Override

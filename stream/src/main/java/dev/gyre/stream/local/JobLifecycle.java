@@ -37,6 +37,7 @@ public final class JobLifecycle {
 
     private final Milestone stopped = new Milestone();
     private final Milestone completed = new Milestone();
+    private final Milestone caughtUp = new Milestone();
     private final CountDownLatch registered;
     private final RestoreCheck restoreCheck = new RestoreCheck();
     private final Consumer<PermanentFailure> onPermanentFailure;
@@ -103,6 +104,11 @@ public final class JobLifecycle {
     /** Returns the milestone that is reached when the job completes, is suspended or fails permanently. */
     public Milestone stopped() {
         return stopped;
+    }
+
+    /** Returns the milestone that is reached when the job has read what its sources had, or has stopped. */
+    public Milestone caughtUp() {
+        return caughtUp;
     }
 
     /** Returns the milestone that is reached when the job completes or fails permanently. */
@@ -174,6 +180,7 @@ public final class JobLifecycle {
     public void close() {
         stopped.abandon();
         completed.abandon();
+        caughtUp.abandon();
     }
 
     /** Fails the job because a worker's thread has ended abruptly. Nothing in this process would start it again. */
@@ -196,6 +203,7 @@ public final class JobLifecycle {
         hasFailed = true; // only now, because the report is repeated if the heap is full
         restoreCheck.end();
         stopped.reach();
+        caughtUp.reach();
         completed.reach();
     }
 
@@ -224,6 +232,11 @@ public final class JobLifecycle {
         @Override
         public void registered() {
             registered.countDown();
+        }
+
+        @Override
+        public void caughtUp() {
+            caughtUp.reach();
         }
 
         @Override
@@ -283,6 +296,7 @@ public final class JobLifecycle {
             if (phase == JobPhase.SUSPENDED) {
                 restoreCheck.end();
                 stopped.reach();
+                caughtUp.reach();
             } else if (!wasComplete) {
                 restoreCheck.awaitNextGeneration(); // the decisions so far were those of earlier runs
             }
@@ -310,6 +324,7 @@ public final class JobLifecycle {
                 completed.reach();
             }
             stopped.reach();
+            caughtUp.reach();
         }
 
         @Override
@@ -317,6 +332,7 @@ public final class JobLifecycle {
             completionNotice = Optional.empty();
             stopped.reset();
             completed.reset();
+            caughtUp.reset();
         }
 
         @Override

@@ -27,6 +27,7 @@ import java.util.function.UnaryOperator;
  *
  * @param objectNames returns the object name of this worker's part of a snapshot
  * @param onReady is run when the worker has restored its state
+ * @param onCaughtUp is run when the job has read the input that was there
  * @param beforeCommit is run before each report on which the coordinator may commit something
  * @param onRoom is run when the snapshot store can take more bytes
  * @param isMissing tests whether a partition has ended only because its file is missing, which the coordinator must
@@ -41,6 +42,7 @@ record FencedWorkerOutput(
         SnapshotParts parts,
         LongFunction<String> objectNames,
         Runnable onReady,
+        Runnable onCaughtUp,
         Runnable beforeCommit,
         Runnable onRoom,
         Predicate<PartitionId> isMissing,
@@ -72,6 +74,11 @@ record FencedWorkerOutput(
     @Override
     public void ready() {
         onReady.run();
+    }
+
+    @Override
+    public void caughtUp() {
+        onCaughtUp.run();
     }
 
     @Override

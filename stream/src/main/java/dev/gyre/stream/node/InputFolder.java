@@ -87,8 +87,14 @@ final class InputFolder {
             dueNanos = Long.MAX_VALUE;
             return Optional.empty();
         }
-        long intervalNanos = following.orElse(BOUNDED_INTERVAL).toNanos();
-        dueNanos = nowNanos + intervalNanos;
+        dueNanos = nowNanos + following.orElse(BOUNDED_INTERVAL).toNanos();
+        var changed = list(nowNanos, saved);
+        dueNanos = nowNanos + view.orElseThrow().intervalNanos();
+        return changed;
+    }
+
+    /** Lists the files like {@link #listIfDue}, but at once, and without putting off the next regular listing. */
+    Optional<Observation.InputSeen> list(long nowNanos, Set<String> saved) {
         var present = ConnectorCalls.get(source, () -> {
             var names = files.list(!state.isListed(source));
             names.stream().filter(skipped::contains).findFirst().ifPresent(file -> {
@@ -96,8 +102,8 @@ final class InputFolder {
             });
             return names;
         });
-        intervalNanos = Math.max(intervalNanos, PartitionDiscovery.pauseAfter(present.size()));
-        dueNanos = nowNanos + intervalNanos;
+        long intervalNanos =
+                Math.max(following.orElse(BOUNDED_INTERVAL).toNanos(), PartitionDiscovery.pauseAfter(present.size()));
         isUnrecognized = isUnrecognized && isForeign(present);
         if (isUnrecognized && following.isEmpty()) {
             throw new PermanentFailure(source, unrecognized());

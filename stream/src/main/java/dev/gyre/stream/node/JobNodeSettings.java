@@ -138,6 +138,9 @@ public record JobNodeSettings(
             return Optional.empty();
         }
 
+        /** Called at one node when the job has read all that its sources had at the start of the generation. */
+        default void caughtUp() {}
+
         /** Called when a completed or suspended job has been resumed. */
         default void resumed() {}
 

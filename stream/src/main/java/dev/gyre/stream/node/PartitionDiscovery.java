@@ -5,6 +5,7 @@ import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.control.ControlState;
+import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.control.Observation;
 import dev.gyre.stream.control.Operation;
 import dev.gyre.stream.control.PartitionId;
@@ -14,12 +15,14 @@ import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.stage.ConnectorCalls;
 import dev.gyre.stream.stage.PartitionReaders;
+import dev.gyre.stream.stage.RoundMember;
 import dev.gyre.stream.worker.Worker;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -44,8 +47,8 @@ final class PartitionDiscovery {
     /** How soon a source is asked again that cannot list its partitions yet. */
     private static final long RETRY_NANOS = 50_000_000;
 
-    /** The least time between two listings for each name in them, which is several times what a listing takes. */
-    private static final long NANOS_PER_NAME = 50_000;
+    /** How soon a listing is repeated if the watermark waits for its partitions, because its report may have been lost. */
+    private static final long REPEAT_NANOS = 500_000_000;
 
     /** The job's sources by name, in the order of their stages. */
     private final Map<String, Source<?>> sources = new LinkedHashMap<>();
@@ -63,6 +66,12 @@ final class PartitionDiscovery {
 
     /** The partitions that the job has forgotten during a rescale, which the workers still have to hand over. */
     private final List<PartitionId> forgotten = new ArrayList<>();
+
+    /** By source, the listings for the rounds of event time. */
+    private final TreeMap<String, RoundListing> roundListings = new TreeMap<>();
+
+    /** The assignments of partitions since the generation began or a rescale was committed. All nodes count alike. */
+    private long assignments;
 
     private final Consumer<Observation> observations;
 
@@ -88,6 +97,16 @@ final class PartitionDiscovery {
         unaccepted.clear();
         forgotten.clear();
         folders.values().forEach(folder -> folder.reset(workers));
+        sources.forEach((name, source) -> roundListings.put(name, new RoundListing(name, source, state)));
+    }
+
+    /** Counts the assignments of partitions. Call this for every decision, whether or not this node has a worker. */
+    void count(Decision decision) {
+        if (decision instanceof Decision.PartitionsAssigned) {
+            assignments++;
+        } else if (decision instanceof Decision.GenerationStarted || decision instanceof Decision.RescaleCommitted) {
+            assignments = 0;
+        }
     }
 
     /** Returns whether the program has a source. The job may still know the partitions of another program's sources. */
@@ -133,6 +152,7 @@ final class PartitionDiscovery {
             // A bounded source that is open awaits the listing of this run, which may add older records.
             boolean mayGrow = source.listedEvery().isPresent() && state.areAssignedSoFar(name);
             worker.partitionsAssigned(name, state.areAssigned(name), mayGrow);
+            worker.rounds(name).assigned(assignments, isLister());
         });
     }
 
@@ -189,13 +209,49 @@ final class PartitionDiscovery {
     /** Lists and reports the partitions of each source that is due. This calls user code. */
     void listDueSources(Worker worker, ReportSender reports, long nowNanos) {
         folders.forEach((name, folder) ->
-                folder.listIfDue(nowNanos, saved(worker, name)).ifPresent(observations));
+                folder.listIfDue(nowNanos, saved(worker, name)).ifPresent(this::observed));
         sources.forEach((name, source) -> {
             finishDeselected(worker, name, source);
             if (isLister() && !folders.containsKey(name)) {
                 listIfDue(worker, name, source, nowNanos).ifPresent(reports::sendOnce);
             }
         });
+    }
+
+    private void observed(Observation.InputSeen view) {
+        roundListing(view.source()).listed(view.present());
+        observations.accept(view);
+    }
+
+    private RoundListing roundListing(String source) {
+        return Objects.requireNonNull(roundListings.get(source));
+    }
+
+    /** Lists the sources for which a round waits, and returns whether the worker has news. This calls user code. */
+    boolean serveRounds(Worker worker, ReportSender reports, long nowNanos) {
+        boolean hasServed = false;
+        for (var name : roundListings.keySet()) {
+            var listing = roundListing(name);
+            hasServed |= listing.serve(
+                    worker.rounds(name), assignments, () -> listNow(worker, name, reports, nowNanos), nowNanos);
+            if (listing.hasUnknown() && worker.rounds(name).listingRequest() != 0) {
+                dueNanos.computeIfPresent(name, (source, due) -> Math.min(due, nowNanos + REPEAT_NANOS));
+            }
+        }
+        return hasServed;
+    }
+
+    private void listNow(Worker worker, String name, ReportSender reports, long nowNanos) {
+        var folder = folders.get(name);
+        if (folder != null) {
+            folder.list(nowNanos, saved(worker, name)).ifPresent(this::observed);
+            return;
+        }
+        var names = names(worker, name, Objects.requireNonNull(sources.get(name)));
+        roundListing(name).listed(names);
+        if (roundListing(name).hasUnknown()) {
+            reports.sendOnce(new Report.PartitionsListed(state.generation(), name, names, false));
+        }
     }
 
     private Optional<Report> listIfDue(Worker worker, String name, Source<?> source, long nowNanos) {
@@ -216,6 +272,9 @@ final class PartitionDiscovery {
         var names = every.isEmpty()
                 ? unaccepted.computeIfAbsent(name, bounded -> names(worker, name, source))
                 : names(worker, name, source);
+        if (every.isPresent()) {
+            roundListing(name).listed(names);
+        }
         long pauseNanos = pauseAfter(names.size());
         if (pauseNanos > RETRY_NANOS) {
             dueNanos.merge(name, nowNanos + pauseNanos, Math::max);
@@ -225,7 +284,7 @@ final class PartitionDiscovery {
 
     /** Returns the least time after a listing of this size, in nanoseconds, so that listings do not starve the worker. */
     static long pauseAfter(int names) {
-        return names * NANOS_PER_NAME;
+        return names * RoundMember.PAUSE_NANOS_PER_PARTITION;
     }
 
     /**
@@ -288,6 +347,7 @@ final class PartitionDiscovery {
         var dropped = new TreeSet<>(forgotten);
         forgotten.clear();
         dropped.forEach(partition -> drop(worker, partition));
+        sources.keySet().forEach(name -> worker.rounds(name).assigned(assignments, isLister()));
         for (var owner : owners) {
             if (owner.owner() == workerId.getAsInt() && dropped.contains(owner.id())) {
                 open(worker, owner.id());
@@ -312,6 +372,14 @@ final class PartitionDiscovery {
         all.addAll(saved(worker, name));
         all.addAll(listed);
         return List.copyOf(all);
+    }
+
+    /** Returns when {@link #serveRounds} is due, or {@link Long#MAX_VALUE} if it is not. */
+    long roundsWakeAt() {
+        return roundListings.values().stream()
+                .mapToLong(RoundListing::wakeAt)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /** Returns when the next source is due to be listed, or {@link Long#MAX_VALUE} if none is. */

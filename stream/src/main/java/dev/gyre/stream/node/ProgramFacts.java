@@ -16,7 +16,7 @@ final class ProgramFacts {
      * The last stored format with which snapshots or the frames between workers have changed. Nodes of earlier releases count
      * as having another program, and so are never sent what they cannot read during a rolling upgrade.
      */
-    private static final int STORED_FORMAT = 18;
+    private static final int STORED_FORMAT = 19;
 
     private ProgramFacts() {}
 

@@ -312,14 +312,15 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
             if (discovery.wakeAt() <= now) {
                 discovery.listDueSources(current, reports, now);
             }
+            boolean hasListed = discovery.serveRounds(current, reports, now);
             if (monitor.isDue(now)) {
                 measure();
             }
             snapshotRequester.update(generation, current.pendingOutput());
-            if (isBusy) {
+            if (isBusy || hasListed) {
                 scheduleStep();
             } else {
-                steps.scheduleAt(Math.min(current.wakeAt(now), discovery.wakeAt()));
+                steps.scheduleAt(Math.min(current.wakeAt(now), Math.min(discovery.wakeAt(), discovery.roundsWakeAt())));
             }
             settings.watcher().stepped(generation, id(), current.restored().isUnverified(), isBusy);
         });
@@ -437,7 +438,13 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
     private void listPartitions() {
         var current = worker;
         if (current != null) {
-            guarded(() -> discovery.listDueSources(current, reports, node.nowNanos()));
+            guarded(() -> {
+                discovery.listDueSources(current, reports, node.nowNanos());
+                if (discovery.serveRounds(current, reports, node.nowNanos())
+                        || discovery.roundsWakeAt() < Long.MAX_VALUE) {
+                    scheduleStep();
+                }
+            });
         }
     }
 
@@ -518,6 +525,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
 
     /** Carries out a decision of the coordinator. */
     void apply(Decision decision) {
+        discovery.count(decision);
         switch (decision) {
             case Decision.GenerationStarted started -> start(started);
             case Decision.GenerationBroken broken -> closeWorker();
@@ -885,6 +893,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
                 parts,
                 this::objectName,
                 this::restored,
+                settings.watcher()::caughtUp,
                 this::examineResults,
                 this::scheduleStep,
                 discovery::isMissing,

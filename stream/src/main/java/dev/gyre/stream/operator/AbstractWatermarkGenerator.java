@@ -7,7 +7,7 @@ import java.util.Optional;
  * The view that a stage has of a {@link WatermarkGenerator}. It is a separate class because the generators of a running
  * job are {@linkplain SpecialisedClass copies}, which are not instances of the original class.
  */
-public abstract class AbstractWatermarkGenerator extends Operator {
+public abstract class AbstractWatermarkGenerator extends Operator implements Timekeeper {
     /**
      * The partition that holds back a worker's watermark.
      *
@@ -27,8 +27,17 @@ public abstract class AbstractWatermarkGenerator extends Operator {
      */
     public abstract boolean isPaused(String partition);
 
-    /** Returns whether the watermark does not wait for {@code partition}, as of the last batch or event. */
-    public abstract boolean isIdle(String partition);
+    /** Returns whether the watermark may pass {@code partition} if that has caught up, as of the last {@link #report}. */
+    public abstract boolean isSilent(String partition);
+
+    /** Returns how long a partition has no records before it is silent, in nanoseconds, or {@link Long#MAX_VALUE}. */
+    public abstract long idleAfterNanos();
+
+    /** Returns whether the partitions of this worker are ahead of another's, although all emit the same frontier. */
+    public abstract boolean isAheadOfFrontier();
+
+    /** Returns the watermark of a partition whose highest timestamp is {@code latest}. */
+    public abstract long watermarkOf(long latest);
 
     /** Returns the watermark of a single partition, or {@link #NO_TIME} if it has had no record. */
     public abstract long partitionWatermark(String partition);
@@ -39,7 +48,7 @@ public abstract class AbstractWatermarkGenerator extends Operator {
     public abstract long maxDrift();
 
     /**
-     * Returns when, by the worker's clock, the next silent partition becomes idle, or {@link Long#MAX_VALUE} for never.
+     * Returns when, by the worker's clock, the next partition becomes silent, or {@link Long#MAX_VALUE} for never.
      */
     public abstract long wakeAt();
 
@@ -53,10 +62,10 @@ public abstract class AbstractWatermarkGenerator extends Operator {
     public abstract void restoreFinished(PartitionTime time);
 
     /**
-     * Declares that no other generator replaces this one's timestamps before the next exchanges. A record is then also
-     * late if the {@linkplain #knownDownstreamWatermark watermark there} has passed it.
+     * Declares that another generator replaces this one's timestamps before the next exchanges. That one may be behind a union,
+     * and has to be told when this worker has no partitions.
      */
-    public abstract void followDownstream();
+    public abstract void setRetimed();
 
     /** Returns the notices about records that were late or far in the future. */
     public abstract List<NoticeSource.Notice> recordNotices();

@@ -1,5 +1,6 @@
 package dev.gyre.stream.operator;
 
+import dev.gyre.stream.time.StreamReport;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Watermarks end just before the multiples of the interval, as windows do. A window whose size is such a multiple
  * therefore fires without delay.
  */
-public final class ArrivalStamper extends Operator {
+public final class ArrivalStamper extends Operator implements Timekeeper {
     private final long intervalNanos;
     private @Nullable ArrivalClock clock;
     private long lastWatermark = NO_TIME;
@@ -88,6 +89,17 @@ public final class ArrivalStamper extends Operator {
 
     @Override
     public void idle() {}
+
+    @Override
+    public StreamReport report(long nowNanos) {
+        return StreamReport.activeAt(lastWatermark);
+    }
+
+    /** Returns none, because the watermarks downstream are those of this operator's timestamps. */
+    @Override
+    public long highestDownstream() {
+        return NO_TIME;
+    }
 
     @Override
     public long currentWatermark(long inputWatermark) {

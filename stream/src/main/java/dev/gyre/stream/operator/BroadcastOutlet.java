@@ -29,4 +29,9 @@ public final class BroadcastOutlet extends Operator {
             next.idle();
         }
     }
+
+    @Override
+    public long highestDownstream() {
+        return mode == BroadcastMode.BY_TIME ? next.highestDownstream() : NO_TIME;
+    }
 }

@@ -253,6 +253,11 @@ public final class ExchangeOutlet extends Terminal {
         return transport.downstreamWatermark(edge);
     }
 
+    @Override
+    public long highestDownstream() {
+        return transport.highestDownstream(edge);
+    }
+
     /** Returns whether the receivers wait for a lower watermark than this outlet's, which another sender holds back. */
     public boolean isAhead() {
         return watermark > downstreamWatermark();

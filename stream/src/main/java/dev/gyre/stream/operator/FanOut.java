@@ -113,12 +113,12 @@ public final class FanOut extends Terminal {
     }
 
     @Override
-    public long knownDownstreamWatermark() {
-        long least = Long.MAX_VALUE;
+    public long highestDownstream() {
+        long highest = NO_TIME;
         for (var branch : branches) {
-            least = Math.min(least, branch.knownDownstreamWatermark());
+            highest = Math.max(highest, branch.highestDownstream());
         }
-        return least;
+        return highest;
     }
 
     @Override

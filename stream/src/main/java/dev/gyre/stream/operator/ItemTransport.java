@@ -17,6 +17,11 @@ public interface ItemTransport {
         return Long.MAX_VALUE;
     }
 
+    /** Returns the highest watermark at or behind the receiving end of {@code edge}; see {@link Operator#highestDownstream}. */
+    default long highestDownstream(int edge) {
+        return Operator.NO_TIME;
+    }
+
     /** Returns an empty batch of numbers, possibly a recycled one, for the caller to fill and send. */
     default Numbers numbers() {
         return new Numbers();

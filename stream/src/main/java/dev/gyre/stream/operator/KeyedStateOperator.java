@@ -499,6 +499,12 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
         return false;
     }
 
+    /**
+     * Takes the restored state back to a watermark, so that the windows after it accept records again. Call this only if the
+     * operator has {@linkplain #discardsWindowsAtEnd discarded its windows} at the end of its input.
+     */
+    public void rewind(long watermark) {}
+
     /** Returns the job's number of key groups. */
     protected final int groupCount() {
         return groups.length;

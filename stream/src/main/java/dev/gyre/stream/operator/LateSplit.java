@@ -31,7 +31,8 @@ public final class LateSplit {
 
     /**
      * The branch that passes on only the late records of one input, unwrapped. Any watermark would make them late
-     * again, so it forwards only the final one. It declares itself idle instead, so that it holds back no downstream
+     * again, so it forwards only the final one. It declares itself idle instead, and is the only kind of input that
+     * then holds back no downstream
      * watermark.
      */
     public static final class TooLate extends Operator implements FanOut.Selective {
@@ -75,8 +76,8 @@ public final class LateSplit {
         }
 
         @Override
-        public long knownDownstreamWatermark() {
-            return Long.MAX_VALUE;
+        public long highestDownstream() {
+            return NO_TIME;
         }
 
         @Override

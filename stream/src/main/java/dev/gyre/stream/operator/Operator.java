@@ -93,7 +93,8 @@ public abstract class Operator {
     }
 
     /**
-     * Signals that this stream has no records for now, and that downstream stages should not wait for its watermarks.
+     * Signals that this stream is silent, until the next record, watermark or {@link PartitionEvent.Active}. Operators may then
+     * release what they hold back, and fire timers by the clock. The watermark still waits for the stream.
      */
     public void idle() {
         next.idle();
@@ -113,11 +114,11 @@ public abstract class Operator {
     }
 
     /**
-     * Returns the {@link #downstreamWatermark}, but ignores the exchanges that have none yet. After a restart, only those
-     * before operators with event time have one.
+     * Returns the highest watermark that this stream has brought any operator downstream to, as far as this worker knows, or
+     * {@link #NO_TIME}. It exceeds the last one that has passed here only after a restart or a rescale.
      */
-    public long knownDownstreamWatermark() {
-        return next.knownDownstreamWatermark();
+    public long highestDownstream() {
+        return next.highestDownstream();
     }
 
     /**

@@ -16,6 +16,11 @@ public record PartitionTime(long latest, long lateThrough, int jumps, long lowes
     /** The value of {@code heldAt} for a partition whose watermark follows {@code latest}. */
     static final long NOT_HELD = Long.MAX_VALUE;
 
+    /** Returns a copy whose {@code lateThrough} is at most {@code watermark}. */
+    public PartitionTime judgedUpTo(long watermark) {
+        return new PartitionTime(latest, Math.min(lateThrough, watermark), jumps, lowestJump, heldAt);
+    }
+
     /** Returns the stored form, which consists of built-in types. */
     public List<Long> toList() {
         return heldAt == NOT_HELD

@@ -16,7 +16,7 @@ public abstract class PreExchangeBuffer extends Operator {
 
     @Override
     public void idle() {
-        flush(); // receivers stop waiting for an idle sender, so buffered records would become late
+        flush(); // the receivers release the records that they hold back, which these may precede
         next.idle();
     }
 

@@ -26,9 +26,8 @@ public abstract class Terminal extends Operator {
     }
 
     @Override
-    public long knownDownstreamWatermark() {
-        long watermark = downstreamWatermark();
-        return watermark == NO_TIME ? Long.MAX_VALUE : watermark;
+    public long highestDownstream() {
+        return NO_TIME;
     }
 
     @Override

@@ -3,12 +3,13 @@ package dev.gyre.stream.operator;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.ReadStatus;
+import dev.gyre.stream.time.Frontier;
+import dev.gyre.stream.time.StreamReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -16,33 +17,27 @@ import org.jspecify.annotations.Nullable;
  * The operator that assigns timestamps and generates watermarks, after each batch rather than after each record.
  *
  * <p>It tracks the highest timestamp of each partition that the worker reads. A partition's watermark is that timestamp
- * minus the allowed out-of-orderness minus one, and the operator emits the lowest of them, so a partition that is read
- * slowly is never late. A partition without records so far holds the watermark back, and an idle one does not. When all
- * partitions are idle, the operator emits the highest of their watermarks and declares the stream idle. After an
+ * minus the allowed out-of-orderness minus one. While the source's partitions are fixed, the operator emits the lowest
+ * of them by itself, so a partition that is read slowly is never late. Anything beyond that is the stream's
+ * {@link Frontier}, which the {@linkplain dev.gyre.stream.time rounds} establish from this operator's {@link #report}s. After an
  * exchange or a union there are no {@link PartitionEvent}s, and all records count as one partition.
  *
- * <p><b>Idleness.</b> A partition is idle if it has been silent for the idle timeout, has caught up with its input and is
- * not waiting to be polled, or if its {@link ReadStatus} says so outright. The time for which it was unreachable does
- * not count as silence.
+ * <p><b>Silence.</b> A partition becomes silent when it has caught up and has had no record for the idle timeout, or if its
+ * {@link ReadStatus} says so outright. It stays so until it has a record or is unreachable. Silence alone moves nothing: it
+ * only makes the rounds ask the partition instead of waiting for its records.
  *
- * <p><b>Advancing while idle.</b> If the settings ask for it, an idle operator keeps raising its watermark at the pace of the
- * clock, and declares itself idle again each time. It waits whenever the next exchanges have not followed, because some
- * other input is then active. So it is never more than one step ahead when that input falls silent too.
- *
- * <p><b>Late records.</b> Normally a record is late if the watermark has passed it when its batch begins. In strict
+ * <p><b>Late records.</b> A record is late if this operator's watermark has passed it when its batch begins, or if an
+ * operator downstream has been restored with such a watermark. All other records are on time everywhere. In strict
  * mode it is compared with the watermark of its own partition after the previous record, which depends on nothing but
- * the partition's contents. No emitted watermark is ahead of that, so the other records are on time downstream too.
+ * the partition's contents.
  *
  * <p><b>Held partitions.</b> A partition may {@linkplain PartitionEvent.Hold hold} its watermark, because it has further records
  * whose timestamps are unrelated to those so far. Its highest timestamp is still tracked, and takes effect on release.
  *
- * <p><b>State.</b> The stage stores a {@link PartitionTime} with the position of each partition. Idleness is not
+ * <p><b>State.</b> The stage stores a {@link PartitionTime} with the position of each partition. Silence is not
  * stored, since it is measured by the worker's clock.
  */
 public final class WatermarkGenerator extends AbstractWatermarkGenerator implements NoticeSource {
-    /** The interval at which an idle operator advances. Each watermark makes the windows visit all their key groups. */
-    private static final long IDLE_STEP_NANOS = 50_000_000;
-
     private final ToLongFunction<Object> function;
     private final Bounds bounds;
     private final boolean findsLate;
@@ -50,8 +45,9 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
     private final TreeMap<String, Progress> partitions = new TreeMap<>();
     private Progress current = new Progress();
     private boolean hasPartitions;
-    private boolean isAwaitingPartitions;
-    private boolean followsDownstream;
+    private PartitionSet partitionSet = PartitionSet.FIXED;
+    private boolean isRetimed;
+
     /** The highest timestamp of the partitions that are not read here any more. */
     private long latestRemoved = NO_TIME;
 
@@ -60,8 +56,17 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
     private long lastWatermark = NO_TIME;
     private long nowNanos;
 
-    /** The time by the worker's clock up to which the current idleness has been accounted for. */
-    private long steppedAtNanos;
+    /** The highest frontier so far. Unlike {@link #lastWatermark}, it outlasts a rescale. */
+    private long frontier = NO_TIME;
+
+    /** The latest {@link Frontier#slowest}. */
+    private long slowestElsewhere = NO_TIME;
+
+    /** The highest {@link Progress#lateThrough} of the restored partitions. */
+    private long restoredThrough = NO_TIME;
+
+    private long activity;
+
     /** The result of the {@link TimeUnitCheck}, which is made on the first record. */
     private Optional<String> unitWarning = Optional.empty();
 
@@ -77,7 +82,7 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
      * The settings of a generator. All durations are in nanoseconds.
      *
      * @param outOfOrderness how far a timestamp may be below an earlier one of its partition
-     * @param idleAfterNanos how long a partition is silent before it becomes idle, or {@link Long#MAX_VALUE} for never
+     * @param idleAfterNanos how long a partition has no records before it is silent, or {@link Long#MAX_VALUE} for never
      * @param maxDrift how far a partition's watermark may be ahead of the slowest, or {@link Long#MAX_VALUE} for no
      *     limit
      * @param keepsLate whether late records are marked as {@link LateRecord}s rather than passed on unchanged or, in
@@ -143,9 +148,9 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
         boolean isQuiet;
 
         long quietSinceNanos;
-        boolean isIdle;
+        boolean isSilent;
+        boolean hasHadRecord;
         ReadStatus status = ReadStatus.CAUGHT_UP;
-        LongPredicate awaitsPoll = atNanos -> false;
         long heldAt = PartitionTime.NOT_HELD;
 
         /** Returns the timestamp from which the partition's watermark is derived. */
@@ -185,7 +190,8 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
             }
             return;
         }
-        boolean isLate = findsLate && time <= (isStrict ? watermarkOf(partition.reached()) : partition.lateThrough);
+        boolean isLate =
+                findsLate && (time <= partition.lateThrough || (isStrict && time <= watermarkOf(partition.reached())));
         if (isLate) {
             late++;
             if (!bounds.keepsLate()) {
@@ -235,13 +241,13 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
     }
 
     /**
-     * Updates the watermark by which the current partition's records are judged. The operators downstream may be ahead
-     * of this one: they have not waited for an idle worker, or have been at the end of the input in an earlier run.
+     * Updates the watermark by which the current partition's records are judged. After a restart, the operators downstream may be
+     * ahead of this one. A host does not tell how far, but all partitions of a growing source have been judged by one frontier.
      */
     private void raiseLateThrough() {
-        if (findsLate && !isStrict) {
-            long downstream = followsDownstream ? next.knownDownstreamWatermark() : NO_TIME;
-            current.lateThrough = Math.max(lateThrough(current), downstream == Long.MAX_VALUE ? NO_TIME : downstream);
+        if (bounds.keepsLate()) {
+            long restored = partitionSet == PartitionSet.GROWING ? restoredThrough : NO_TIME;
+            current.lateThrough = Math.max(lateThrough(current), Math.max(restored, next.highestDownstream()));
         }
     }
 
@@ -250,8 +256,14 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
     }
 
     @Override
-    public void followDownstream() {
-        followsDownstream = true;
+    public void setRetimed() {
+        isRetimed = true;
+    }
+
+    /** Returns none, because the watermarks downstream are those of this operator's timestamps. */
+    @Override
+    public long highestDownstream() {
+        return NO_TIME;
     }
 
     @Override
@@ -273,7 +285,8 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
         partition.latest = time.latest();
         partition.heldAt = time.heldAt();
         partition.afterFirstBatch = time.latest();
-        partition.lateThrough = time.lateThrough();
+        partition.lateThrough = isStrict && !bounds.keepsLate() ? NO_TIME : time.lateThrough();
+        restoredThrough = Math.max(restoredThrough, time.lateThrough());
         partition.jumps = time.jumps();
         partition.lowestJump = time.lowestJump();
         partitions.put(name, partition);
@@ -286,20 +299,24 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
 
     @Override
     public void partitionEvent(PartitionEvent event) {
-        if (event instanceof PartitionEvent.Active) {
+        if (event instanceof PartitionEvent.Active && hasPartitions) {
             return; // it concerns the watermarks that this operator replaces
         }
-        hasPartitions |= !(event instanceof PartitionEvent.Restart || event instanceof PartitionEvent.Exhausted);
         switch (event) {
-            case PartitionEvent.Added(var name) -> progressOf(name);
-            case PartitionEvent.Opened(var name, var awaitsPoll) -> progressOf(name).awaitsPoll = awaitsPoll;
+            case PartitionEvent.Added(var name) -> {
+                var unused = progressOf(name);
+                endSilence();
+            }
             case PartitionEvent.Removed(var name) -> {
                 var removed = partitions.remove(name);
                 latestRemoved = Math.max(latestRemoved, removed == null ? NO_TIME : removed.reached());
                 advance();
             }
-            case PartitionEvent.Awaiting(var isAwaiting) -> isAwaitingPartitions = isAwaiting;
-            case PartitionEvent.Exhausted() -> emit(latestRemoved);
+            case PartitionEvent.Listed(var listed) -> {
+                hasPartitions = true;
+                partitionSet = listed;
+            }
+            case PartitionEvent.Exhausted() -> emit(watermarkOf(latestRemoved));
             case PartitionEvent.BatchStart(var name, var now) -> {
                 nowNanos = now;
                 current = progressOf(name);
@@ -308,27 +325,17 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
             case PartitionEvent.Hold(var isHeld) ->
                 current.heldAt = isHeld ? current.reached() : PartitionTime.NOT_HELD;
             case PartitionEvent.Status(var name, var status) -> changeStatus(name, status);
-            case PartitionEvent.Active() -> {}
-            case PartitionEvent.Quiet(var now) -> {
-                nowNanos = now;
-                advance();
-                if (now >= nextIdleStep()) {
-                    stepWhileIdle();
-                }
-            }
-            case PartitionEvent.Resumed(var now) -> {
-                nowNanos = now;
-                steppedAtNanos = now;
-                for (var partition : partitions.values()) {
-                    partition.isQuiet = false;
-                }
-            }
+            case PartitionEvent.Active() -> current.isSilent = false;
             case PartitionEvent.Restart() -> restart();
         }
         next.partitionEvent(event);
+        if (event instanceof PartitionEvent.Restart) {
+            emit(frontier);
+        }
     }
 
     private Progress progressOf(String name) {
+        hasPartitions = true;
         var partition = partitions.get(name);
         if (partition == null) {
             partition = new Progress();
@@ -342,10 +349,28 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
         if (partition == null || partition.status == status) {
             return;
         }
+        boolean wasAbsent = isAbsent(partition);
         partition.status = status;
         partition.isQuiet &= status != ReadStatus.UNREACHABLE;
-        partition.isIdle = false;
-        if (!isIdle(partition)) {
+        if (wasAbsent || status == ReadStatus.UNREACHABLE) {
+            partition.isSilent = false;
+            endSilence();
+        } else if (status == ReadStatus.BEHIND) {
+            revokeIdle(); // it stays silent, or one whose records are all filtered out could never complete a round
+        }
+    }
+
+    private static boolean isAbsent(Progress partition) {
+        return partition.status == ReadStatus.DORMANT || partition.status == ReadStatus.GONE;
+    }
+
+    private void endSilence() {
+        activity++;
+        revokeIdle();
+    }
+
+    private void revokeIdle() {
+        if (isIdleSent) {
             isIdleSent = false;
             next.partitionEvent(new PartitionEvent.Active());
         }
@@ -353,10 +378,11 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
 
     private void restart() {
         for (var partition : partitions.values()) {
-            partition.lateThrough = lateThrough(partition);
+            partition.lateThrough = bounds.keepsLate() ? lateThrough(partition) : partition.lateThrough;
         }
         lastWatermark = NO_TIME;
         isIdleSent = false;
+        activity++;
         if (!hasPartitions) {
             current = new Progress();
         }
@@ -369,9 +395,10 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
             if (current.afterFirstBatch == NO_TIME) {
                 current.afterFirstBatch = current.latest;
             }
-            isIdleSent = false;
+            endSilence();
+            current.hasHadRecord = true;
             current.isQuiet = false;
-            current.isIdle = false;
+            current.isSilent = false;
         } else if (!current.isQuiet && current.status != ReadStatus.UNREACHABLE) {
             current.isQuiet = true;
             current.quietSinceNanos = nowNanos;
@@ -382,64 +409,83 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
 
     private void advance() {
         if (!hasPartitions) {
-            emit(current.latest);
+            emit(watermarkOf(current.latest));
             raiseLateThrough();
-            return;
-        }
-        long least = Long.MAX_VALUE;
-        long latest = NO_TIME;
-        boolean isAwaited = false;
-        for (var partition : partitions.values()) {
-            latest = Math.max(latest, partition.reached());
-            if (!isIdle(partition)) {
-                isAwaited = true;
+        } else if (partitionSet == PartitionSet.FIXED && !partitions.isEmpty()) {
+            long least = Long.MAX_VALUE;
+            for (var partition : partitions.values()) {
                 least = Math.min(least, partition.reached());
             }
+            emit(watermarkOf(least));
         }
-        if (isAwaitingPartitions) {
-            return;
-        }
-        if (isAwaited) {
-            emit(least);
-        } else if (!isIdleSent && !partitions.isEmpty()) { // without partitions, the stage itself signals idleness
-            emit(latest);
-            isIdleSent = true;
-            steppedAtNanos = nowNanos;
+    }
+
+    /** Passes on the signal only if it is all that this operator knows of its input. Otherwise the rounds find out. */
+    @Override
+    public void idle() {
+        current.isSilent |= !hasPartitions;
+        if (!hasPartitions || isRetimed) {
             next.idle();
         }
     }
 
-    /** Returns when, by the worker's clock, the watermark advances without a record, or {@link Long#MAX_VALUE}. */
-    private long nextIdleStep() {
-        if (!bounds.advancesWhenIdle() || !isIdleSent || isAwaitingPartitions || lastWatermark == Long.MAX_VALUE) {
-            return Long.MAX_VALUE;
+    @Override
+    public StreamReport report(long atNanos) {
+        nowNanos = atNanos;
+        if (lastWatermark == Long.MAX_VALUE) {
+            return new StreamReport(
+                    Long.MAX_VALUE, watermarkOf(latestRemoved), Long.MAX_VALUE, Long.MAX_VALUE, activity, true);
         }
+        if (!hasPartitions) {
+            long own = watermarkOf(current.latest);
+            return new StreamReport(
+                    current.isSilent ? Long.MAX_VALUE : own, own, lastWatermark, Long.MAX_VALUE, activity, true);
+        }
+        long awaited = partitionSet == PartitionSet.UNKNOWN ? NO_TIME : Long.MAX_VALUE;
+        long reached = watermarkOf(latestRemoved);
+        long undecided = Long.MAX_VALUE;
         for (var partition : partitions.values()) {
-            if (!partition.isIdle) {
-                return Long.MAX_VALUE;
+            long watermark = watermarkOf(partition.reached());
+            reached = Math.max(reached, watermark);
+            partition.isSilent |= isAbsent(partition) || nowNanos >= silentAt(partition);
+            if (!partition.isSilent) {
+                awaited = Math.min(awaited, watermark);
+                boolean isUndecided = !partition.hasHadRecord && bounds.idleAfterNanos() < Long.MAX_VALUE;
+                undecided = isUndecided ? Math.min(undecided, watermark) : undecided;
             }
         }
-        return partitions.isEmpty() ? Long.MAX_VALUE : steppedAtNanos + IDLE_STEP_NANOS;
+        if (bounds.advancesWhenIdle() || undecided < Long.MAX_VALUE) {
+            long passed = Math.max(Math.max(lastWatermark, restoredThrough), next.highestDownstream());
+            undecided = Math.max(undecided, passed);
+            reached = bounds.advancesWhenIdle() ? Math.max(reached, passed) : reached; // the clock continues from there
+        }
+        return new StreamReport(awaited, reached, lastWatermark, undecided, activity, isIdleSent);
     }
 
-    private void stepWhileIdle() {
-        long elapsed = nowNanos - steppedAtNanos;
-        steppedAtNanos = nowNanos;
-        long downstream = followsDownstream ? next.downstreamWatermark() : Long.MAX_VALUE;
-        if (downstream < lastWatermark) {
-            return;
+    @Override
+    public void follow(Frontier latest) {
+        slowestElsewhere = latest.slowest();
+        frontier = Math.max(frontier, latest.watermark());
+        if (frontier > lastWatermark) {
+            emit(frontier);
+            if (!hasPartitions) {
+                raiseLateThrough();
+            }
+            if (isIdleSent || (!hasPartitions && current.isSilent)) {
+                next.idle(); // a watermark ends the silence of a channel
+            }
         }
-        long own = lastWatermark;
-        for (var partition : partitions.values()) {
-            own = Math.max(own, partition.lateThrough); // it includes the steps before a restart or a rescale
-        }
-        // Nothing is added to the watermark downstream, or time would pass once for each worker.
-        long watermark = Math.max(
-                own == NO_TIME ? NO_TIME : Math.min(EventTime.plus(own, elapsed), Long.MAX_VALUE - 1),
-                downstream == Long.MAX_VALUE ? NO_TIME : downstream);
-        if (watermark > lastWatermark) {
-            lastWatermark = watermark;
-            next.watermark(watermark);
+    }
+
+    @Override
+    public long activity() {
+        return activity;
+    }
+
+    @Override
+    public void signalIdle() {
+        if (hasPartitions && !isIdleSent && lastWatermark < Long.MAX_VALUE) {
+            isIdleSent = true;
             next.idle();
         }
     }
@@ -506,7 +552,7 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
         for (var entry : partitions.entrySet()) {
             var partition = entry.getValue();
             farthest = Math.max(farthest, partition.latest);
-            if (!partition.isIdle
+            if (!partition.isSilent
                     && (least == null || partition.reached() < least.getValue().reached())) {
                 least = entry;
             }
@@ -524,35 +570,45 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
     }
 
     @Override
-    public boolean isIdle(String name) {
+    public boolean isSilent(String name) {
         var partition = partitions.get(name);
-        return partition != null && partition.isIdle;
+        return partition != null && partition.isSilent;
     }
 
-    private boolean isIdle(Progress partition) {
-        if (partition.status == ReadStatus.DORMANT || partition.status == ReadStatus.GONE) {
-            partition.isIdle = true;
-        }
-        if (!partition.isIdle
-                && mayTimeOut(partition)
-                && nowNanos - partition.quietSinceNanos >= bounds.idleAfterNanos()) {
-            partition.isIdle = !partition.awaitsPoll.test(nowNanos);
-        }
-        return partition.isIdle;
+    /** Returns when a partition becomes silent unless it gets a record, or {@link Long#MAX_VALUE} if it does not. */
+    private long silentAt(Progress partition) {
+        boolean hasTimeout = mayTimeOut(partition) && bounds.idleAfterNanos() < Long.MAX_VALUE;
+        return hasTimeout ? EventTime.plus(partition.quietSinceNanos, bounds.idleAfterNanos()) : Long.MAX_VALUE;
     }
 
-    /** Returns the watermark of a partition whose highest timestamp is {@code latest}. */
-    private long watermarkOf(long latest) {
+    @Override
+    public long idleAfterNanos() {
+        return bounds.idleAfterNanos();
+    }
+
+    @Override
+    public boolean isAheadOfFrontier() {
+        long least = Long.MAX_VALUE;
+        for (var partition : partitions.values()) {
+            least = partition.isSilent ? least : Math.min(least, partition.reached());
+        }
+        return partitionSet == PartitionSet.GROWING
+                && least < Long.MAX_VALUE
+                && watermarkOf(least) > Math.max(slowestElsewhere, lastWatermark);
+    }
+
+    @Override
+    public long watermarkOf(long latest) {
         return EventTime.minus(EventTime.minus(latest, bounds.outOfOrderness()), 1);
     }
 
     @Override
     public boolean isPaused(String name) {
         var partition = partitions.get(name);
-        if (partition == null || partition.isIdle || bounds.maxDrift() == Long.MAX_VALUE) {
-            return false; // an idle partition must be polled to notice new records
+        if (partition == null || partition.isSilent || bounds.maxDrift() == Long.MAX_VALUE) {
+            return false; // a silent partition must be polled to notice new records
         }
-        long reached = next.downstreamWatermark();
+        long reached = Math.max(next.downstreamWatermark(), slowestElsewhere);
         // Until the other partitions are heard of, assume that they start where this one did.
         long slowest = reached == NO_TIME ? watermarkOf(partition.afterFirstBatch) : reached;
         boolean isAhead = watermarkOf(partition.reached()) > EventTime.plus(slowest, bounds.maxDrift());
@@ -573,8 +629,7 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
         return bounds.maxDrift();
     }
 
-    private void emit(long latest) {
-        long watermark = watermarkOf(latest);
+    private void emit(long watermark) {
         if (watermark > lastWatermark) {
             lastWatermark = watermark;
             next.watermark(watermark);
@@ -583,10 +638,10 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
 
     @Override
     public long wakeAt() {
-        long earliest = nextIdleStep();
+        long earliest = Long.MAX_VALUE;
         for (var partition : partitions.values()) {
-            if (mayTimeOut(partition) && !partition.isIdle) {
-                earliest = Math.min(earliest, EventTime.plus(partition.quietSinceNanos, bounds.idleAfterNanos()));
+            if (!partition.isSilent) {
+                earliest = Math.min(earliest, silentAt(partition));
             }
         }
         return earliest;

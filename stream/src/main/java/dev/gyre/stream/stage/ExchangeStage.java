@@ -69,6 +69,8 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
     /** Whether the stage was restored from a snapshot at the end of its input, and may now get more. */
     private boolean isReopened;
 
+    private boolean isRewound;
+
     private boolean isLeaving;
     private long handOverNanos;
     private long recordsIn;
@@ -92,11 +94,8 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
         for (int i = 0; i < feeders.length; i++) {
             var port = chain.heads().get(Math.min(i, chain.heads().size() - 1));
             feeders[i] = (BatchLoop) SpecialisedClass.of(BatchLoop.Loop.class).create(Void.class, port);
-            if (Plan.isBehindExchanges(inputs.get(i))) {
+            if (!EventTimeChecks.isLateStream(inputs.get(i))) {
                 intake.goTogether(i);
-                for (int leader : EventTimeChecks.inputsThatWake(plan.root(), i)) {
-                    intake.wakesWith(i, leader);
-                }
             }
         }
         this.broadcastInput = Broadcasts.modeOf(plan.root()).isPresent() ? Broadcasts.UPDATES : -1;
@@ -124,6 +123,11 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
         return plan.kind() == IntakeKind.LOCAL ? head.downstreamWatermark() : intake.frontier();
     }
 
+    /** Returns the highest watermark of this stage or any behind it, apart from the final one. */
+    public long highestReached() {
+        return Math.max(intake.frontierBeforeEnd(), head.highestDownstream());
+    }
+
     @Override
     long recordsIn() {
         return recordsIn;
@@ -139,9 +143,27 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
         return lastBarrier < snapshot ? recordsIn : 0;
     }
 
-    /** Notes that the end of the input has fired the stage's windows in an earlier run. */
-    public void markReopened() {
+    /**
+     * Continues after the end of the input has fired the stage's windows in an earlier run. Windows go back to the slowest
+     * partition, whose next records are in order. Other operators cannot, because they have kept state.
+     *
+     * @param stored the watermark that the stage had reached
+     * @param slowest the lowest watermark of the partitions that lead here
+     */
+    public void reopen(long stored, long slowest) {
         isReopened = true;
+        isRewound = slowest < stored
+                && chain.keyedOperators().stream()
+                        .filter(KeyedStateOperator::usesEventTime)
+                        .allMatch(KeyedStateOperator::discardsWindowsAtEnd);
+        intake.restore(isRewound ? slowest : stored);
+    }
+
+    /** Notes that all key groups have been restored. */
+    public void restored() {
+        if (isRewound) {
+            chain.keyedOperators().forEach(operator -> operator.rewind(intake.frontier()));
+        }
     }
 
     /** Adds a notice for each window operator, if records have followed the end of the input. */
@@ -186,8 +208,8 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
     /** Processes one item or a part of one, whether or not the chain has room. Returns false if there is none. */
     public boolean processNext(LongSupplier clock) {
         var item = currentBatch != null ? currentBatch : currentWatermark != null ? currentWatermark : intake.poll();
-        // An outage ends idleness without a record or a higher watermark, and later stages have to wait as well.
-        boolean wakes = isIdle && intake.isActive();
+        // An outage ends a silence without a record or a higher watermark, and later stages have to know as well.
+        boolean wakes = isIdle && (intake.isActive() || item instanceof Records || item instanceof Item.Epoch);
         if (item == null && !wakes && !areTimersDue(clock)) {
             debloater.idle();
             return false;
@@ -279,9 +301,12 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
             case Records records -> throw new IllegalStateException("a batch of records was handled as a control item");
             case Item.Epoch watermark -> processWatermark(watermark, clock);
             case Item.Idle() -> {
-                isIdle = true;
-                silence.start(clock.getAsLong());
-                head.idle();
+                if (!isIdle) { // the senders follow a frontier one by one, and only the last of them moves the
+                    // watermark
+                    isIdle = true;
+                    silence.start(clock.getAsLong());
+                    head.idle();
+                }
             }
             case Item.Barrier barrier -> {
                 lastBarrier = barrier.snapshot();

@@ -31,12 +31,14 @@ import dev.gyre.stream.operator.PartitionEvent;
 import dev.gyre.stream.operator.RecordFailure;
 import dev.gyre.stream.operator.SourceOutput;
 import dev.gyre.stream.operator.SpecialisedClass;
+import dev.gyre.stream.operator.Timekeeper;
 import dev.gyre.stream.process.BroadcastGate;
 import dev.gyre.stream.state.DisplayText;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -233,13 +235,14 @@ public record OperatorChain(
         return false;
     }
 
-    /** Returns when a watermark generator needs a step even without records, or {@link Long#MAX_VALUE} if none does. */
-    public long wakeAt() {
-        long earliest = Long.MAX_VALUE;
-        for (var generator : watermarkGenerators) {
-            earliest = Math.min(earliest, generator.wakeAt());
+    /** Returns the operator of a vertex that assigns timestamps. */
+    Timekeeper timekeeper(int vertex) {
+        for (int i = 0; i < generatorVertices.size(); i++) {
+            if (generatorVertices.get(i).id() == vertex) {
+                return watermarkGenerators.get(i);
+            }
         }
-        return earliest;
+        return (Timekeeper) Objects.requireNonNull(byVertex.get(vertex));
     }
 
     /** Returns the output to which the source's partitions emit records. */
@@ -436,8 +439,8 @@ public record OperatorChain(
             if (operator instanceof AbstractWatermarkGenerator generator) {
                 chain.watermarkGenerators.add(generator);
                 chain.generatorVertices.add(vertex);
-                if (!EventTimeChecks.isRetimedAfter(vertex)) {
-                    generator.followDownstream();
+                if (EventTimeChecks.isRetimedAfter(vertex)) {
+                    generator.setRetimed();
                 }
             }
         }

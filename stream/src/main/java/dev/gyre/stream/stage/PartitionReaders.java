@@ -9,7 +9,9 @@ import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.operator.AbstractSourceOutput;
 import dev.gyre.stream.operator.PartitionEvent;
+import dev.gyre.stream.operator.PartitionSet;
 import dev.gyre.stream.state.NonInlinedCall;
+import dev.gyre.stream.time.StageReport;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +61,7 @@ public final class PartitionReaders {
     /** The latest warnings that partitions had when they finished or were closed. */
     private final ArrayDeque<Problem> finalWarnings = new ArrayDeque<>();
 
+    private PartitionSet partitionSet = PartitionSet.FIXED;
     private int cursor;
     private boolean hadMore;
 
@@ -73,7 +76,7 @@ public final class PartitionReaders {
         final String name;
         final Source.Partition<Object> partition;
         long wakeAt = Long.MIN_VALUE;
-        long polledAt = Long.MIN_VALUE;
+        final Confirmation confirmation = new Confirmation();
         ReadStatus status = ReadStatus.CAUGHT_UP;
         boolean isForgotten;
         long emitted;
@@ -130,9 +133,17 @@ public final class PartitionReaders {
         var partition = position.equals(Optional.of(UNREAD))
                 ? source.openDiscovered(name)
                 : source.open(name, position.map(stored -> times.add(name, stored)));
-        var reader = new Reader(name, partition);
-        open.add(reader);
-        events.accept(new PartitionEvent.Opened(name, atNanos -> reader.polledAt < atNanos && isDue(reader, atNanos)));
+        open.add(new Reader(name, partition));
+    }
+
+    /** Updates what is known about the partitions that this worker does not have. */
+    public void setPartitionSet(PartitionSet known) {
+        partitionSet = known;
+        events.accept(new PartitionEvent.Listed(known));
+    }
+
+    public PartitionSet partitionSet() {
+        return partitionSet;
     }
 
     boolean isDeselected(String name) {
@@ -210,20 +221,38 @@ public final class PartitionReaders {
         return hadMore;
     }
 
-    /**
-     * Keeps the partitions that are paused or wait for their poll from becoming idle, by treating them as
-     * {@linkplain ReadStatus#BEHIND behind} until that poll.
-     *
-     * @param isIdle returns whether a partition is idle already
-     */
-    public void holdUnpolled(long nowNanos, Predicate<String> isIdle) {
+    /** Has the silent partitions confirm that they have caught up, and returns how many have yet to do so. */
+    int confirm(Confirmation.Demand demand, Predicate<String> isSilent, long nowNanos) {
+        int missing = 0;
         for (var reader : open) {
-            boolean isUnpolled = isDue(reader, nowNanos) || isPaused.test(reader.name);
-            if (isUnpolled && reader.status == ReadStatus.CAUGHT_UP && !isIdle.test(reader.name)) {
-                reader.status = ReadStatus.BEHIND;
-                events.accept(new PartitionEvent.Status(reader.name, reader.status));
+            if (!reader.confirmation.meets(demand) && isSilent.test(reader.name)) {
+                if (ConnectorCalls.get(
+                        name, () -> reader.confirmation.advance(demand, reader.partition, isDue(reader, nowNanos)))) {
+                    reader.wakeAt = Long.MIN_VALUE;
+                }
+                missing += reader.confirmation.meets(demand) ? 0 : 1;
             }
         }
+        return missing;
+    }
+
+    /** Returns whether {@link #confirm} waits for a partition's external system, and so has to be called again soon. */
+    boolean awaitsRefresh(Confirmation.Demand demand) {
+        return open.stream().anyMatch(reader -> reader.confirmation.awaitsRefresh(demand));
+    }
+
+    /** Returns how far the partitions have been read since they were opened.  */
+    StageReport.Input input() {
+        if (open.isEmpty() && partitionSet == PartitionSet.FIXED) {
+            return StageReport.Input.EXHAUSTED;
+        }
+        var input = partitionSet == PartitionSet.UNKNOWN ? StageReport.Input.BEHIND : StageReport.Input.CAUGHT_UP;
+        for (int i = 0; input != StageReport.Input.BEHIND && i < open.size(); i++) {
+            if (!open.get(i).confirmation.hasCaughtUp()) {
+                input = isPaused.test(open.get(i).name) ? StageReport.Input.PAUSED : StageReport.Input.BEHIND;
+            }
+        }
+        return input;
     }
 
     /** Returns whether no partition is worth polling now. */
@@ -239,7 +268,7 @@ public final class PartitionReaders {
     private void poll(Reader next, long nowNanos, int max) {
         events.accept(new PartitionEvent.BatchStart(next.name, nowNanos));
         hadMore = false;
-        next.polledAt = nowNanos;
+
         long emittedBefore = output.emitted();
         var polled = NonInlinedCall.get(() -> next.partition.poll(output, max));
         next.emitted += output.emitted() - emittedBefore;
@@ -266,6 +295,7 @@ public final class PartitionReaders {
             next.status = Objects.requireNonNull(status, "statusAfterPoll() returned null");
             events.accept(new PartitionEvent.Status(next.name, status));
         }
+        next.confirmation.polled(polled, status);
         if (next.isForgotten && !hadMore && status != ReadStatus.BEHIND && output.emitted() == emittedBefore) {
             close(next);
         }

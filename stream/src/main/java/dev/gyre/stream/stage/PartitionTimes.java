@@ -8,12 +8,14 @@ import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.PartitionEvent;
 import dev.gyre.stream.operator.PartitionTime;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -34,9 +36,11 @@ public final class PartitionTimes {
 
     private final Operator head;
     private final List<Named> generators;
+    private boolean omitsFrontier;
 
     /** A generator, with the names under which its times are stored, and those under which they are looked for. */
-    private record Named(AbstractWatermarkGenerator generator, Set<String> stored, Set<String> accepted) {
+    private record Named(
+            AbstractWatermarkGenerator generator, Vertex vertex, Set<String> stored, Set<String> accepted) {
         Optional<PartitionTime> find(Map<?, ?> times) {
             return accepted.stream()
                     .map(times::get)
@@ -61,7 +65,8 @@ public final class PartitionTimes {
             var sinks = namesReached(plan, chain, vertex, other -> other.part().isSink());
             var all = new TreeSet<>(operators);
             all.addAll(sinks);
-            generators.add(new Named(chain.watermarkGenerators().get(i), operators.isEmpty() ? sinks : operators, all));
+            generators.add(new Named(
+                    chain.watermarkGenerators().get(i), vertex, operators.isEmpty() ? sinks : operators, all));
         }
         return new PartitionTimes(chain.heads().getFirst(), generators);
     }
@@ -94,12 +99,32 @@ public final class PartitionTimes {
         return names;
     }
 
+    /**
+     * Leaves out of the positions how far the watermark has passed a partition, so that they do not change while time advances
+     * without records. The operators downstream store that watermark.
+     */
+    public void omitFrontier() {
+        omitsFrontier = true;
+    }
+
+    /** Returns the lowest watermark at a generator among the results of {@link #attach} that have one. */
+    OptionalLong slowest(Vertex generator, Collection<Object> stored) {
+        return generators.stream()
+                .filter(named -> named.vertex.equals(generator))
+                .flatMapToLong(named -> stored.stream()
+                        .flatMap(position -> named.find(times(position)).stream())
+                        .filter(time -> time.latest() != Operator.NO_TIME)
+                        .mapToLong(time -> named.generator.watermarkOf(time.latest())))
+                .min();
+    }
+
     /** Returns the value to store for a partition that is being read: its position, with its times if it has any. */
     public Object attach(String partition, Object position) {
         var times = new TreeMap<String, Object>();
         for (var named : generators) {
             named.generator
                     .time(partition)
+                    .map(time -> omitsFrontier ? time.judgedUpTo(named.generator.watermarkOf(time.latest())) : time)
                     .ifPresent(time -> named.stored.forEach(name -> times.put(name, time.toList())));
         }
         return times.isEmpty() ? position : List.of(TAG, position, times);

@@ -5,16 +5,21 @@ import dev.gyre.stream.api.Source;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Rescale;
 import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.operator.AbstractSourceOutput;
+import dev.gyre.stream.operator.AbstractWatermarkGenerator;
 import dev.gyre.stream.operator.ArrivalStamper;
 import dev.gyre.stream.operator.ExchangeOutlet;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.PartitionEvent;
+import dev.gyre.stream.operator.PartitionSet;
 import dev.gyre.stream.state.CollisionWarning;
 import dev.gyre.stream.state.NonInlinedCall;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
@@ -28,6 +33,7 @@ public final class SourceStage extends Stage {
     private final PartitionReaders partitions;
     private final AbstractSourceOutput output;
     private final StageListener listener;
+    private final PartitionTimes times;
     private final List<ArrivalStamper> stampers;
     /** The most records to read at a time, given how many the chain emits for each. */
     private int maxRecords = ExchangeOutlet.INITIAL_CREDIT;
@@ -44,9 +50,8 @@ public final class SourceStage extends Stage {
     /** Whether the final watermark has been sent. A rescale revokes it, because it may bring new partitions. */
     private boolean sentFinalWatermark;
 
-    private boolean isAssigned = true;
-    /** Whether the source may get new partitions at any time. */
-    private boolean mayGetPartitions;
+    /** Whether partitions are moving in a rescale that has not been committed. */
+    private boolean isMoving;
 
     private boolean sentIdle;
 
@@ -61,6 +66,7 @@ public final class SourceStage extends Stage {
         super(plan, workerId, chain);
         var name = plan.root().name();
         this.listener = listener;
+        this.times = times;
         this.stampers = chain.stampers();
         this.output = chain.sourceOutput(plan);
         this.partitions = new PartitionReaders(
@@ -123,7 +129,14 @@ public final class SourceStage extends Stage {
 
     /** Applies or releases the {@link SourceBrake}, given whether many records wait for the watermark at this worker. */
     void brakeIfAhead(boolean isCrowded, long nowNanos) {
-        isBraked = brake.holds(isCrowded && chain.outlets().stream().allMatch(ExchangeOutlet::isAhead), nowNanos);
+        isBraked = brake.holds(isCrowded && isAhead(), nowNanos);
+    }
+
+    private boolean isAhead() {
+        var generators = chain.watermarkGenerators();
+        return chain.outlets().stream().allMatch(ExchangeOutlet::isAhead)
+                || (!generators.isEmpty()
+                        && generators.stream().allMatch(AbstractWatermarkGenerator::isAheadOfFrontier));
     }
 
     /** Returns whether the stage emits watermarks by the clock, which it does with or without partitions. */
@@ -137,9 +150,7 @@ public final class SourceStage extends Stage {
             announceNoPartitions();
             return false;
         }
-        if (backpressured.holds()) {
-            head.partitionEvent(new PartitionEvent.Resumed(nowNanos));
-        }
+
         if (!keyedNames.isEmpty()) {
             CollisionWarning.setOperators(keyedNames);
         }
@@ -156,9 +167,7 @@ public final class SourceStage extends Stage {
         backpressured.set(isBraked || !chain.isReady(), clock);
         boolean isQuiet =
                 !backpressured.holds() && (!hasRead || (!partitions.isEmpty() && partitions.isNoneDue(nowNanos)));
-        if (isQuiet && !isPaused) {
-            head.partitionEvent(new PartitionEvent.Quiet(nowNanos));
-        }
+
         hasUnflushed |= hasRead || !chain.watermarkGenerators().isEmpty();
         return hasRead && !isQuiet;
     }
@@ -170,25 +179,31 @@ public final class SourceStage extends Stage {
      * @param mayGrow whether all known partitions are assigned, and more may appear at any time
      */
     public void assigned(boolean areAllAssigned, boolean mayGrow) {
-        isAssigned = areAllAssigned;
-        mayGetPartitions = mayGrow;
-        head.partitionEvent(new PartitionEvent.Awaiting(!areAllAssigned && !mayGrow));
+        partitions.setPartitionSet(
+                areAllAssigned ? PartitionSet.FIXED : mayGrow ? PartitionSet.GROWING : PartitionSet.UNKNOWN);
     }
 
     /**
-     * Announces that this worker has no partitions left. If none can be added, it sends the final watermark instead of
-     * going idle: an idle sender is not waited for, so its records that are still buffered downstream could become
-     * late.
+     * Announces that this worker has no partitions left. If none can be added, it sends the final watermark. Otherwise it
+     * signals silence, for timestamps that are assigned behind a union or an exchange.
      */
     private void announceNoPartitions() {
         boolean isPartitionComing = !awaited.isEmpty() || !received.isEmpty(); // the watermark must wait for it
-        if (mayGetPartitions && !sentIdle && !isEnded && !hasLeft && !isPartitionComing) {
+        if (partitions.partitionSet() == PartitionSet.GROWING
+                && !sentIdle
+                && !isEnded
+                && !hasLeft
+                && !isPartitionComing) {
             sentIdle = true;
-            head.partitionEvent(new PartitionEvent.Exhausted());
+
             head.idle();
             chain.flush();
         }
-        if (isAssigned && !sentFinalWatermark && !isEnded && !hasLeft && !isPartitionComing) {
+        if (partitions.partitionSet() == PartitionSet.FIXED
+                && !sentFinalWatermark
+                && !isEnded
+                && !hasLeft
+                && !isPartitionComing) {
             sentFinalWatermark = true;
             chain.finalWatermark();
             chain.flush();
@@ -200,9 +215,7 @@ public final class SourceStage extends Stage {
      * no room.
      */
     public long wakeAt() {
-        long earliest = !chain.isReady() || isPaused
-                ? Long.MAX_VALUE
-                : brake.wakeAt(Math.min(partitions.wakeAt(), chain.wakeAt()));
+        long earliest = !chain.isReady() || isPaused ? Long.MAX_VALUE : brake.wakeAt(partitions.wakeAt());
         if (isClockRunning()) {
             for (var stamper : stampers) {
                 earliest = Math.min(earliest, stamper.wakeAt());
@@ -214,6 +227,20 @@ public final class SourceStage extends Stage {
     /** Pauses or resumes reading. Sources pause after the barrier of a snapshot that suspends the job. */
     public void setPaused(boolean paused) {
         isPaused = paused;
+    }
+
+    public boolean isPaused() {
+        return isPaused;
+    }
+
+    /** Returns whether partitions are moving between the workers, so that some may be at none of them. */
+    public boolean isMoving() {
+        return isMoving;
+    }
+
+    /** Returns the lowest watermark that any of the stored positions has at a generator of this stage. */
+    public OptionalLong slowest(Vertex generator, Collection<Object> positions) {
+        return times.slowest(generator, positions);
     }
 
     /** Prepares the stage of a joining worker, and sends its marker. */
@@ -235,6 +262,7 @@ public final class SourceStage extends Stage {
      */
     public void rescale(Rescale rescale, Map<String, Integer> owners) {
         version = rescale.version();
+        isMoving = true;
         partitions.closeForgotten(); // they have no position at which another worker could resume
         chain.flush();
         head.partitionEvent(new PartitionEvent.Restart());
@@ -303,6 +331,7 @@ public final class SourceStage extends Stage {
             }
         });
         received.clear();
+        isMoving = false;
     }
 
     /** Ends the input, because all partitions of the source are finished at all workers. */

@@ -40,6 +40,16 @@ public abstract sealed class Stage permits SourceStage, ExchangeStage {
         return chain;
     }
 
+    /** Returns the place of this stage in the plan. */
+    public final Plan.StagePlan plan() {
+        return plan;
+    }
+
+    /** Has the end of the step send the output that the chain has got from outside of this stage. */
+    public final void flushSoon() {
+        hasUnflushed = true;
+    }
+
     /** Returns the name of the source, exchange or union with which the stage begins. */
     public final String name() {
         return plan.root().name();

@@ -38,7 +38,7 @@ public final class Stages {
     }
 
     /** Returns the sources, then the exchanges. */
-    List<Stage> all() {
+    public List<Stage> all() {
         return all;
     }
 

@@ -45,7 +45,8 @@ import java.util.stream.Stream;
  * partitions are read. The test also fails if the job commits nothing, does not complete, or never had to recover,
  * and if one of its functions throws an exception that is not {@linkplain #allow allowed}.
  *
- * <p>The job's sources must be finite, and yield the same records each time. A few hundred records are enough. Sources
+ * <p>The job's sources must be finite, and yield the same records each time. A few hundred records are enough. To
+ * test event time on input that grows, pauses and gains partitions, use a {@link ScriptedSource}. Sources
  * and sinks must work on the calling thread, without waiting for another thread or system; test those that do with
  * {@link SourceKit} and {@link SinkKit}.
  *
@@ -220,7 +221,7 @@ public final class JobKit<T> {
                 .allow(allowed.toArray(SimulationProblem[]::new))
                 .latency(LATENCY)
                 .chaos(CHAOS)
-                .settle(SETTLE)
+                .settle(SETTLE.plus(SimulatedJob.scriptLength(subjects.get().job.get())))
                 .repeatEvery(0) // comparing the output is the check of determinism
                 .shrinkRuns(SHRINK_RUNS)
                 .beforeEachRun(seed -> {

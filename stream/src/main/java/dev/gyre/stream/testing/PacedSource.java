@@ -6,6 +6,7 @@ import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.RawRecord;
 import dev.gyre.stream.api.ReadStatus;
+import dev.gyre.stream.api.Refresh;
 import dev.gyre.stream.api.Source;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +29,11 @@ record PacedSource<T>(String name, Source<T> source, InputPace pace, Consumer<St
     @Override
     public boolean canListPartitions() {
         return source.canListPartitions();
+    }
+
+    @Override
+    public Optional<Refresh> refreshPartitions() {
+        return source.refreshPartitions();
     }
 
     @Override
@@ -111,6 +117,11 @@ record PacedSource<T>(String name, Source<T> source, InputPace pace, Consumer<St
         @Override
         public ReadStatus statusAfterPoll() {
             return isPausing ? ReadStatus.BEHIND : partition.statusAfterPoll();
+        }
+
+        @Override
+        public Optional<Refresh> refreshStatus() {
+            return partition.refreshStatus();
         }
 
         @Override

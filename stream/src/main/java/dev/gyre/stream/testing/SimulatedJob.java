@@ -9,11 +9,13 @@ import dev.gyre.core.simulation.SimulatedClient;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.raft.core.Timing;
 import dev.gyre.stream.Job;
+import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.ControlSettings;
 import dev.gyre.stream.control.JobPhase;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.node.Deployment;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
@@ -23,10 +25,14 @@ import dev.gyre.stream.stage.OperatorNotice;
 import dev.gyre.stream.transport.TransportMode;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** One simulated run of a job for {@link JobKit}: its nodes, and the clients that disturb and watch it. */
@@ -48,6 +54,8 @@ final class SimulatedJob {
     private final SortedMap<String, Long> readByPartition = new TreeMap<>();
     private final SortedMap<String, List<OperatorNotice>> notices = new TreeMap<>();
     private long recordsRead;
+    private LongSupplier clock = () -> 0;
+    private OptionalLong scriptStartNanos = OptionalLong.empty();
     private Runnable afterRecord = () -> {};
     private String jobName = "";
     private Optional<Answer.Standing> status = Optional.empty();
@@ -62,33 +70,43 @@ final class SimulatedJob {
     JobNode startNode(NodeContext<JobMessage, JobNode.Signal> node) {
         var built = job.get();
         jobName = built.name();
-        Plan plan = built.plan().withSources((name, source) -> new PacedSource<>(name, source, pace, this::read));
-        var settings = new JobNodeSettings(
+        Plan plan = built.plan()
+                .withSources((name, source) -> source instanceof ScriptedSource<?> script
+                        ? new PacedSource<>(
+                                name, script.withClock(this::scriptNanos), InputPace.unlimited(), this::read)
+                        : new PacedSource<>(name, source, pace, this::read));
+        var watcher = new JobNodeSettings.Watcher() {
+            @Override
+            public void failed(RuntimeException failure) {
+                lastFailure = Optional.of(failure);
+            }
+
+            @Override
+            public Collection<List<OperatorNotice>> shareNotices(int worker, List<OperatorNotice> latest) {
+                notices.put(node.nodeId(), latest);
+                return List.of(latest);
+            }
+        };
+        var settings = settings(plan, built.types(), Math.max(1, node.nodeIds().size() - 1), watcher);
+        return new JobNode(node, settings).startingFrom(built.savepoint());
+    }
+
+    /** Returns the settings of a simulated node. */
+    static JobNodeSettings settings(Plan plan, Types types, int workers, JobNodeSettings.Watcher watcher) {
+        return new JobNodeSettings(
                 plan,
-                built.types(),
-                control(Math.max(1, node.nodeIds().size() - 1)),
+                types,
+                control(workers),
                 Timing.defaults(),
                 true,
                 VOTERS,
                 ReplicatedSnapshots.stores(ReplicatedSnapshots.Settings.defaults()),
                 () -> {},
-                new JobNodeSettings.Watcher() {
-                    @Override
-                    public void failed(RuntimeException failure) {
-                        lastFailure = Optional.of(failure);
-                    }
-
-                    @Override
-                    public Collection<List<OperatorNotice>> shareNotices(int worker, List<OperatorNotice> latest) {
-                        notices.put(node.nodeId(), latest);
-                        return List.of(latest);
-                    }
-                },
-                TransportMode.OverLinks.asBytes(LinkSettings.defaults(), plan, built.types()),
+                watcher,
+                TransportMode.OverLinks.asBytes(LinkSettings.defaults(), plan, types),
                 JobNodeSettings.PORTION_BYTES,
                 Deployment.CLUSTER,
                 JobNodeSettings.RESTARTS);
-        return new JobNode(node, settings).startingFrom(built.savepoint());
     }
 
     /** Returns settings with short intervals and timeouts, so that a run has many snapshots and recovers quickly. */
@@ -102,6 +120,22 @@ final class SimulatedJob {
                 Duration.ofSeconds(5),
                 Duration.ofMillis(250),
                 1);
+    }
+
+    /** Returns the time since a node has first looked at a {@link ScriptedSource}, by the clock of the simulation. */
+    private long scriptNanos() {
+        long now = clock.getAsLong();
+        scriptStartNanos = OptionalLong.of(scriptStartNanos.orElse(now));
+        return now - scriptStartNanos.getAsLong();
+    }
+
+    /** Returns the length of the job's longest {@link ScriptedSource}. */
+    static Duration scriptLength(Job job) {
+        return job.plan().stages().stream()
+                .map(stage -> stage.root().part() instanceof Vertex.Part.Reads(ScriptedSource<?> script)
+                        ? script.length()
+                        : Duration.ZERO)
+                .reduce(Duration.ZERO, BinaryOperator.maxBy(Comparator.naturalOrder()));
     }
 
     private void read(String partition) {
@@ -138,6 +172,7 @@ final class SimulatedJob {
      * @param circumstances describes the run in a failure, such as "without faults"
      */
     void awaitCompletion(SimulationRun<JobMessage> run, String circumstances) {
+        clock = run::nowNanos;
         poll(run, run.client(), 0);
         run.check(() -> {
             if (!isIn(JobPhase.COMPLETE)) {

@@ -94,6 +94,11 @@ public final class ExchangeChannels implements ItemTransport {
         return receiver(edge).reached();
     }
 
+    @Override
+    public long highestDownstream(int edge) {
+        return receiver(edge).highestReached();
+    }
+
     /**
      * Returns an empty batch, reusing a received one if possible because it is still in the CPU cache. A worker
      * receives about as many batches as it sends.

@@ -1,6 +1,8 @@
 package dev.gyre.stream.transport;
 
 import dev.gyre.stream.exchange.Item;
+import dev.gyre.stream.time.Round;
+import dev.gyre.stream.time.StageReport;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +77,21 @@ public sealed interface Frame {
      * arrival send it.
      */
     record Clock(long generation, long version, long time) implements Frame {}
+
+    /**
+     * A worker's report for the leader of the {@linkplain dev.gyre.stream.time rounds}.
+     *
+     * @param version the version of the assignment that the sender has last seen committed
+     */
+    record TimeReport(long generation, long version, StageReport report) implements Frame {}
+
+    /**
+     * The latest round of a group of stages.
+     *
+     * @param version the version of the assignment whose first worker leads the round
+     * @param group the index of the group in the plan
+     */
+    record TimeRound(long generation, long version, int group, Round round) implements Frame {}
 
     /**
      * The last frame of a leaving worker, sent to the first worker of the new assignment.

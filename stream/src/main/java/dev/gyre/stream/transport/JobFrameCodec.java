@@ -12,6 +12,7 @@ import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.exchange.IntakeKind;
 import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.graph.TimeGroups;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.stage.OperatorChain;
@@ -53,6 +54,8 @@ public final class JobFrameCodec implements PayloadCodec<Frame> {
     private static final byte CLOCK = 10;
     private static final byte STATE_PORTION = 11;
     private static final byte PORTION_STORED = 12;
+    private static final byte TIME_REPORT = 13;
+    private static final byte TIME_ROUND = 14;
 
     /** The largest header of a piece: its kind, generation, data flag and three lengths. */
     static final int PIECE_BYTES = 1 + 10 + 1 + 3 * 5;
@@ -60,6 +63,7 @@ public final class JobFrameCodec implements PayloadCodec<Frame> {
     private final Plan plan;
     private final Types types;
     private final ItemCodec items;
+    private final RoundCodec time;
 
     /** Reusable buffers by size limit; a link uses two limits. */
     private final Map<Integer, BytesOut> buffers = new TreeMap<>();
@@ -77,6 +81,7 @@ public final class JobFrameCodec implements PayloadCodec<Frame> {
         this.plan = plan;
         this.types = withLibraryTypes(types);
         this.items = new ItemCodec(plan, this.types);
+        this.time = new RoundCodec(TimeGroups.of(plan));
         var maker = OperatorChain.Factory.forInspection(plan);
         this.operators = plan.stages().stream()
                 .map(stage -> stage.kind() == IntakeKind.LOCAL
@@ -158,6 +163,8 @@ public final class JobFrameCodec implements PayloadCodec<Frame> {
             case Frame.Migrate migrate -> migrate.toString();
             case Frame.Migrated migrated -> migrated.toString();
             case Frame.Clock clock -> clock.toString();
+            case Frame.TimeReport report -> report.toString();
+            case Frame.TimeRound round -> round.toString();
             case Frame.StatePortion portion -> "a portion of the state of " + root(portion.stage());
             case Frame.PortionStored stored -> stored.toString();
             case Frame.Carried part -> "a piece of a frame";
@@ -213,6 +220,17 @@ public final class JobFrameCodec implements PayloadCodec<Frame> {
                 out.writeZigzag(generation);
                 out.writeZigzag(version);
                 out.writeZigzag(time);
+            }
+            case Frame.TimeReport(var generation, var version, var report) -> {
+                out.writeByte(TIME_REPORT);
+                out.writeZigzag(generation);
+                out.writeZigzag(version);
+                time.write(report, out);
+            }
+            case Frame.TimeRound(var generation, var version, int group, var round) -> {
+                begin(out, TIME_ROUND, generation, group);
+                out.writeZigzag(version);
+                time.write(round, out);
             }
             case Frame.Left(var generation, var version, var prepared) -> {
                 out.writeByte(LEFT);
@@ -329,6 +347,11 @@ public final class JobFrameCodec implements PayloadCodec<Frame> {
             }
             case MIGRATED -> new Frame.Migrated(generation, in.readZigzag(), in.readZigzag());
             case CLOCK -> new Frame.Clock(generation, in.readZigzag(), in.readZigzag());
+            case TIME_REPORT -> new Frame.TimeReport(generation, in.readZigzag(), time.readReport(in));
+            case TIME_ROUND -> {
+                int group = time.readGroup(in);
+                yield new Frame.TimeRound(generation, in.readZigzag(), group, time.readRound(group, in));
+            }
             case LEFT -> new Frame.Left(generation, in.readZigzag(), prepared(in));
             case PIECE -> piece(generation, in);
             default -> throw in.malformed("unknown frame kind " + kind);

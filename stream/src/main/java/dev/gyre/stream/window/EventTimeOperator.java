@@ -281,6 +281,17 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
         return advancedGroups < groupCount();
     }
 
+    @Override
+    public final void rewind(long received) {
+        long time = delayed(received);
+        for (int index = 0; index < groupCount(); index++) {
+            var group = owned(index);
+            if (group != null && group.watermark > time) {
+                changeable(index).watermark = time; // as a change, or the next snapshot would refer to the higher one
+            }
+        }
+    }
+
     private long delayed(long received) {
         return received == Long.MAX_VALUE ? received : EventTime.minus(received, delay);
     }

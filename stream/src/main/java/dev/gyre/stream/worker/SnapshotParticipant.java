@@ -32,6 +32,7 @@ final class SnapshotParticipant {
     private final Stages stages;
     private final InheritedCommittables inherited;
     private final ArrivalClock arrivals;
+    private final boolean advancesWhenIdle;
     private final WorkerOutput output;
     /** By snapshot and source, the partitions' positions, until the snapshot is committed or aborted. */
     private final TreeMap<Long, Map<String, Map<String, Object>>> positions = new TreeMap<>();
@@ -53,12 +54,14 @@ final class SnapshotParticipant {
             Stages stages,
             InheritedCommittables inherited,
             ArrivalClock arrivals,
+            boolean advancesWhenIdle,
             WorkerOutput output) {
         this.generation = generation;
         this.settings = settings;
         this.stages = stages;
         this.inherited = inherited;
         this.arrivals = arrivals;
+        this.advancesWhenIdle = advancesWhenIdle;
         this.output = output;
         this.serializabilityCheck =
                 new SerializabilityCheck(stages.keyedOperators(), settings.types(), settings.arePeriodic());
@@ -104,6 +107,9 @@ final class SnapshotParticipant {
                 part.abort();
             }
             part = new OngoingSnapshot(snapshot, settings, stages.size(), index, output);
+            if (advancesWhenIdle) {
+                part.overlookTime();
+            }
             ongoing = part;
         }
         return part.snapshot() == snapshot ? Optional.of(part) : Optional.empty();

@@ -3,6 +3,7 @@ package dev.gyre.stream.worker;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment.OnError;
 import dev.gyre.stream.exchange.Assignment;
+import dev.gyre.stream.graph.EventTimeChecks;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.operator.ArrivalClock;
@@ -23,7 +24,12 @@ import java.util.OptionalLong;
 
 /** Builds the stages of a new worker from the job's plan, and connects them to their edges. */
 record StageBuilder(
-        WorkerSetup setup, ExchangeChannels channels, StageListener listener, WorkerHost host, ArrivalClock arrivals) {
+        WorkerSetup setup,
+        ExchangeChannels channels,
+        StageListener listener,
+        WorkerHost host,
+        ArrivalClock arrivals,
+        boolean advancesWhenIdle) {
     /** Returns the stages of {@code plan}, which route records by {@code assignment}. */
     Stages build(Plan plan, Assignment assignment) {
         var sources = new ArrayList<SourceStage>();
@@ -35,16 +41,20 @@ record StageBuilder(
             chain.outlets().forEach(channels::add);
             chain.stampers().forEach(stamper -> stamper.setClock(arrivals));
             if (stage.root().part() instanceof Vertex.Part.Reads(var source)) {
-                sources.add(
-                        new SourceStage(stage, setup.id(), chain, source, PartitionTimes.of(plan, chain), listener));
+                var times = PartitionTimes.of(plan, chain);
+                if (advancesWhenIdle) {
+                    times.omitFrontier();
+                }
+                sources.add(new SourceStage(stage, setup.id(), chain, source, times, listener));
             } else {
-                exchanges.add(exchangeStage(stage, chain, restoredWatermark(plan, stage, chain)));
+                exchanges.add(exchangeStage(stage, chain, restoredWatermark(plan, stage, chain), sources));
             }
         }
         return new Stages(sources, exchanges);
     }
 
-    private ExchangeStage exchangeStage(Plan.StagePlan plan, OperatorChain chain, OptionalLong watermark) {
+    private ExchangeStage exchangeStage(
+            Plan.StagePlan plan, OperatorChain chain, OptionalLong watermark, List<SourceStage> sources) {
         var before = setup.joining().map(joining -> joining.rescale().from()).orElse(setup.assignment());
         var stage = LookupStage.isLookup(chain)
                 ? new LookupStage(
@@ -58,9 +68,10 @@ record StageBuilder(
         if (setup.joining().isEmpty()) {
             setup.restored().openLater(chain.keyedOperators(), setup.assignment(), setup.id());
         }
-        watermark.ifPresent(stage.intake()::restore);
         if (watermark.isPresent() && setup.restored().isReopened(sourcesBefore(plan.root()))) {
-            stage.markReopened();
+            stage.reopen(watermark.getAsLong(), slowest(plan, sources));
+        } else {
+            watermark.ifPresent(stage.intake()::restore);
         }
         for (int i = 0; i < plan.root().inputs().size(); i++) {
             channels.add(plan.firstEdge() + i, stage);
@@ -83,6 +94,22 @@ record StageBuilder(
                 .filter(other -> other.root().name().equals(stage.root().name()))
                 .count();
         return byName.isEmpty() && namesakes == 1 ? setup.restored().watermark(stage) : byName;
+    }
+
+    /** Returns the lowest restored watermark of the partitions that lead to a stage, or {@link Long#MAX_VALUE} if none has one. */
+    private long slowest(Plan.StagePlan plan, List<SourceStage> sources) {
+        return EventTimeChecks.timekeepersOf(plan.root()).stream()
+                .flatMapToLong(generator -> sources.stream()
+                        .flatMapToLong(source ->
+                                source
+                                        .slowest(
+                                                generator,
+                                                setup.restored()
+                                                        .positions(source.name())
+                                                        .values())
+                                        .stream()))
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     private static List<String> sourcesBefore(Vertex root) {

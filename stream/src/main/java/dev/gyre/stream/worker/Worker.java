@@ -9,16 +9,20 @@ import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.exchange.IntakeKind;
 import dev.gyre.stream.exchange.Records;
 import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.graph.TimeGroups;
 import dev.gyre.stream.operator.ArrivalClock;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.stage.BufferDebloater;
+import dev.gyre.stream.stage.ExchangeStage;
 import dev.gyre.stream.stage.OperatorChain;
 import dev.gyre.stream.stage.OperatorNotice;
+import dev.gyre.stream.stage.RoundMember;
 import dev.gyre.stream.stage.SinkOperator;
 import dev.gyre.stream.stage.SourceStage;
 import dev.gyre.stream.stage.StageListener;
 import dev.gyre.stream.stage.Stages;
 import dev.gyre.stream.state.NonInlinedCall;
+import dev.gyre.stream.time.TimeGroup;
 import dev.gyre.stream.transport.ExchangeChannels;
 import dev.gyre.stream.transport.Frame;
 import java.util.ArrayList;
@@ -66,6 +70,7 @@ public final class Worker {
     private final long restoreBytesPerStep;
     private final SnapshotParticipant snapshots;
     private final SinkBackpressure backpressure;
+    private final TimeParticipant time;
 
     /** Present if the job stamps records on arrival. */
     private final Optional<ClockParticipant> clocks;
@@ -104,11 +109,19 @@ public final class Worker {
         var assignment = schedule.map(first -> first.portion().to()).orElse(setup.assignment());
         var arrivals = new ArrivalClock(host.wallClock());
         arrivals.raiseTo(restored.arrivalTime());
-        this.stages = new StageBuilder(setup, channels, new Listener(), host, arrivals).build(plan, assignment);
+        var timeGroups = TimeGroups.of(plan);
+        boolean advancesWhenIdle = timeGroups.stream().anyMatch(TimeGroup::advancesWhenIdle);
+        this.stages = new StageBuilder(setup, channels, new Listener(), host, arrivals, advancesWhenIdle)
+                .build(plan, assignment);
+        time = new TimeParticipant(workerId, generation, timeGroups, stages, output);
+        if (setup.joining().isEmpty()) {
+            time.begin(assignment);
+        }
         boolean stamps = stages.sources().stream()
                 .anyMatch(source -> !source.chain().stampers().isEmpty());
         clocks = stamps ? Optional.of(new ClockParticipant(workerId, generation, arrivals, output)) : Optional.empty();
-        snapshots = new SnapshotParticipant(generation, setup.snapshots(), stages, inherited, arrivals, output);
+        snapshots = new SnapshotParticipant(
+                generation, setup.snapshots(), stages, inherited, arrivals, advancesWhenIdle, output);
         backpressure = new SinkBackpressure(stages);
         restoreBytesPerStep = (long) ROUNDS_PER_STEP * setup.snapshots().portionBytes();
         restored.openSome(restoreBytesPerStep);
@@ -156,6 +169,8 @@ public final class Worker {
             case Frame.Partition partition ->
                 stages.source(partition.stage()).receive(partition.name(), partition.version(), partition.position());
             case Frame.Clock clock -> clocks.ifPresent(participant -> participant.receive(from, clock));
+            case Frame.TimeReport report -> time.receive(from, report);
+            case Frame.TimeRound round -> time.receive(round);
             case Frame.Left(var g, var of, var kept) -> snapshots.inherit(of, from, kept);
             case Frame.Carried part ->
                 throw new InvariantViolation("worker " + from + " sent an invalid frame: " + part);
@@ -200,6 +215,8 @@ public final class Worker {
             madeProgress |= hasMore;
         }
         steps++;
+        boolean isBusy = hasMore;
+        madeProgress |= NonInlinedCall.get(() -> time.advance(nowNanos, isBusy));
         boolean flushes = !hasMore || isLate || steps % STEPS_PER_FLUSH == 0;
         NonInlinedCall.run(() -> stages.endStep(flushes));
         madeProgress |= snapshots.advance(hasMore, isLate ? STEP_NANOS : 0, clock);
@@ -222,6 +239,7 @@ public final class Worker {
                 && clock.getAsLong() - nowNanos <= STEP_NANOS);
         if (isReady) {
             snapshots.restored(restored.locations());
+            stages.exchanges().forEach(ExchangeStage::restored);
             output.ready();
         }
         return isReady;
@@ -262,6 +280,7 @@ public final class Worker {
         }
         boolean awaitsSink = isSinkFull || snapshots.awaitsSinks();
         long earliest = awaitsSink ? nowNanos + OperatorChain.SINK_POLL_NANOS : Long.MAX_VALUE;
+        earliest = Math.min(earliest, time.wakeAt());
         for (var source : stages.sources()) {
             earliest = Math.min(earliest, source.wakeAt());
         }
@@ -272,6 +291,9 @@ public final class Worker {
     }
 
     private void report() {
+        if (time.pollCaughtUp()) {
+            output.caughtUp();
+        }
         if (reportedVersion < version && hasRescaled()) {
             reportedVersion = version;
             if (isLeaving) {
@@ -378,17 +400,22 @@ public final class Worker {
      * back the watermark.
      *
      * @param areAllAssigned whether all partitions that the source will ever have are assigned
-     * @param mayGrow whether all known partitions are assigned and more may appear at any time. A worker without
-     *     partitions then declares itself idle
+     * @param mayGrow whether all known partitions are assigned and more may appear at any time
      */
     public void partitionsAssigned(String source, boolean areAllAssigned, boolean mayGrow) {
         stages.source(source).assigned(areAllAssigned, mayGrow);
+    }
+
+    /** Returns the role of a source's stage in the rounds of event time. */
+    public RoundMember rounds(String source) {
+        return time.of(stages.source(source));
     }
 
     /** Begins a rescale, at a worker that belongs to the old assignment. */
     public void rescale(RescaleInstruction instruction) {
         version = instruction.rescale().version();
         isLeaving = !instruction.rescale().to().workers().contains(workerId);
+        time.admit(instruction.rescale());
         begin(instruction, schedule(instruction)).move();
     }
 
@@ -402,6 +429,7 @@ public final class Worker {
         for (var source : stages.sources()) {
             source.committed(partition -> isFinished.test(source.name(), partition));
         }
+        time.begin(currentRescale().instruction().rescale().to());
     }
 
     /** Ends a source whose partitions are finished at all workers. */

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 class HostedClockTimeTest {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
     private static final long STEP = Duration.ofMillis(50).toNanos();
-    private static final int WINDOW_STAGE = 1;
 
     private long nowNanos;
     private long watermark = Operator.NO_TIME;
@@ -80,12 +79,10 @@ class HostedClockTimeTest {
     /** Calls the stage whenever it asks for that, as a host does. */
     private void runFor(long nanos, HostedSourceStage stage) {
         long end = nowNanos + nanos;
-        while (stage.wakeAt() <= end) {
-            nowNanos = Math.max(nowNanos, stage.wakeAt());
-            while (stage.read(() -> nowNanos)) {
-                stage.flush();
-            }
-            stage.flush();
+        var host = new SoloHost(stage);
+        while (host.wakeAt() <= end) {
+            nowNanos = Math.max(nowNanos, host.wakeAt());
+            host.work(nowNanos);
         }
         nowNanos = end;
     }
@@ -93,7 +90,7 @@ class HostedClockTimeTest {
     @Test
     void arrivalTimeAdvancesWithoutPartitions() {
         var stage = stage(Stream::assignArrivalTime);
-        stage.allowIdleness();
+        stage.assigned(true);
 
         runFor(SECOND, stage);
 
@@ -101,23 +98,15 @@ class HostedClockTimeTest {
     }
 
     @Test
-    void idleSourceAdvancesOnlyWhileTheNextExchangeFollows() {
+    void silentSourceAdvancesAtThePaceOfTheClock() {
         var stage = stage(numbers -> numbers.assignMillis(number -> number)
                 .advanceWhenIdle(Duration.ofSeconds(1))
                 .inOrder());
         stage.open("only", Optional.empty());
-        runFor(10 * SECOND, stage);
-        assertThat(watermark).as("before any report").isEqualTo(-1);
+        stage.assigned(false);
 
-        stage.reportDownstream(WINDOW_STAGE, watermark);
-        runFor(10 * SECOND, stage);
-        long stalled = watermark;
-        assertThat(stalled).as("while another input is active").isBetween(SECOND / 2 - STEP, SECOND / 2 + STEP);
+        runFor(11 * SECOND, stage);
 
-        for (int report = 0; report < 50; report++) {
-            stage.reportDownstream(WINDOW_STAGE, watermark - 4 * STEP);
-            runFor(4 * STEP, stage);
-        }
-        assertThat(watermark - stalled).as("with delayed reports").isEqualTo(10 * SECOND);
+        assertThat(watermark).isBetween(10 * SECOND - 4 * STEP, 10 * SECOND);
     }
 }

@@ -55,6 +55,7 @@ class HostedSourceStageTest {
             (edge, to, item) -> sent(item),
             () -> 0);
 
+    private final SoloHost host = new SoloHost(stage);
     private long nowNanos;
     /** The timestamp up to which the stage has declared its output complete. */
     private long reachedSecond;
@@ -111,17 +112,14 @@ class HostedSourceStageTest {
     /** Lets time pass without a call, and then reads all that is due. */
     private void readAfter(int seconds) {
         nowNanos += seconds * SECOND;
-        boolean hasMore = true;
-        while (hasMore) {
-            hasMore = stage.read(() -> nowNanos);
-            stage.flush();
-        }
+        host.work(nowNanos);
     }
 
     @BeforeEach
     void readTheFirstRecords() {
         stage.open("slow", Optional.empty());
         stage.open("fast", Optional.empty());
+        stage.assigned(false);
         slow.queued.add(10L);
         fast.queued.add(100L);
         readAfter(0);
@@ -136,6 +134,7 @@ class HostedSourceStageTest {
 
         readAfter(1);
         assertThat(stage.isIdle("slow")).isTrue();
+        readAfter(1);
         assertThat(reachedSecond).isEqualTo(100);
     }
 
@@ -151,8 +150,9 @@ class HostedSourceStageTest {
     }
 
     @Test
-    void deletedPartitionIsIdleAtOnceAndHasAWarning() {
+    void deletedPartitionIsPassedWithoutATimeoutAndHasAWarning() {
         slow.status = ReadStatus.GONE;
+        readAfter(1);
         readAfter(1);
 
         assertThat(reachedSecond).isEqualTo(100);
@@ -173,35 +173,34 @@ class HostedSourceStageTest {
     }
 
     @Test
-    void pausedPartitionDoesNotBecomeIdle() {
+    void pausedPartitionIsNotPassedWhileItHasRecords() {
         stage.setPaused("slow", true);
+        slow.queued.add(11L);
         readAfter(60);
-        assertThat(reachedSecond).isEqualTo(10);
-        assertThat(stage.wakeAt()).isGreaterThan(nowNanos);
-
-        stage.setPaused("slow", false);
-        readAfter(0);
-        assertThat(reachedSecond).isEqualTo(100);
+        readAfter(1);
+        assertThat(reachedSecond).isEqualTo(11);
     }
 
     @Test
     void idlePartitionIsPolledAlthoughItIsPaused() {
         readAfter(60);
+        readAfter(1);
         stage.setPaused("fast", true);
         fast.queued.add(200L);
+        readAfter(1);
         readAfter(1);
 
         assertThat(reachedSecond).isEqualTo(200);
     }
 
     @Test
-    void stageWithoutPartitionsIsIdleOnlyOnceAllAreAssigned() {
-        stage.forget("slow");
-        stage.forget("fast");
+    void stageOfAGrowingSourceIsIdleWithoutPartitions() {
+        stage.assigned(true);
         readAfter(1);
         assertThat(isStreamIdle).isFalse();
 
-        stage.allowIdleness();
+        stage.forget("slow");
+        stage.forget("fast");
         readAfter(1);
         assertThat(isStreamIdle).isTrue();
     }

@@ -35,6 +35,7 @@ class FencedWorkerOutputTest {
                 () -> {},
                 () -> {},
                 () -> {},
+                () -> {},
                 id -> false,
                 frame -> frame,
                 Optional.empty());

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.ReadStatus;
-import java.util.List;
+import dev.gyre.stream.time.Frontier;
+import dev.gyre.stream.time.StreamReport;
 import org.junit.jupiter.api.Test;
 
 /** Tests when the watermark advances, and which partitions it waits for. */
@@ -51,10 +52,11 @@ class WatermarkGeneratorTest {
         var generator = generator(0, 100, false);
         emptyPoll(generator, "filtered", 0, ReadStatus.BEHIND);
         batchOf(generator, "busy", 500, 50);
-        assertThat(recorder.epochs).isEmpty();
+        assertThat(generator.report(500).awaited()).isEqualTo(Operator.NO_TIME);
         assertThat(generator.wakeAt()).isEqualTo(Long.MAX_VALUE);
+
         emptyPoll(generator, "filtered", 501, ReadStatus.CAUGHT_UP);
-        assertThat(recorder.epochs).containsExactly(49L);
+        assertThat(generator.report(501).awaited()).isEqualTo(49);
     }
 
     @Test
@@ -63,10 +65,9 @@ class WatermarkGeneratorTest {
         emptyPoll(generator, "a", 0, ReadStatus.CAUGHT_UP);
         emptyPoll(generator, "a", 50, ReadStatus.UNREACHABLE);
         emptyPoll(generator, "a", 500, ReadStatus.CAUGHT_UP);
-        assertThat(generator.isIdle("a")).isFalse();
+        assertThat(generator.report(599).awaited()).isEqualTo(Operator.NO_TIME);
         assertThat(generator.wakeAt()).isEqualTo(600);
-        generator.partitionEvent(new PartitionEvent.Quiet(600));
-        assertThat(generator.isIdle("a")).isTrue();
+        assertThat(generator.report(600).awaited()).isEqualTo(StreamReport.UNBOUNDED);
     }
 
     private WatermarkGenerator withLimits(long disorder, FutureLimits limits, TimeUnitCheck unit) {
@@ -130,10 +131,10 @@ class WatermarkGeneratorTest {
     @Test
     void watermarkWaitsForPartitionsThatAreNotAssignedYet() {
         var generator = generator(0, Long.MAX_VALUE, false);
-        generator.partitionEvent(new PartitionEvent.Awaiting(true));
+        generator.partitionEvent(new PartitionEvent.Listed(PartitionSet.UNKNOWN));
         batchOf(generator, "a", 1, 1000);
         generator.partitionEvent(new PartitionEvent.Added("b"));
-        generator.partitionEvent(new PartitionEvent.Awaiting(false));
+        generator.partitionEvent(new PartitionEvent.Listed(PartitionSet.FIXED));
         batchOf(generator, "b", 2, 10);
         assertThat(recorder.epochs).containsExactly(9L);
     }
@@ -187,58 +188,45 @@ class WatermarkGeneratorTest {
     }
 
     @Test
-    void idlePartitionIsIgnoredUntilItsNextRecord() {
+    void silentPartitionIsPassedOnlyByTheFrontier() {
         var generator = generator(0, 100, false);
         generator.partitionEvent(new PartitionEvent.Added("a"));
-        generator.partitionEvent(new PartitionEvent.Added("b"));
         batchOf(generator, "b", 0, 10);
         batchOf(generator, "b", 50);
         batchOf(generator, "a", 149, 1000);
-        assertThat(recorder.epochs).containsExactly(9L);
         assertThat(generator.wakeAt()).isEqualTo(150);
-        generator.partitionEvent(new PartitionEvent.Quiet(150));
-        assertThat(recorder.epochs).containsExactly(9L, 999L);
+
+        assertThat(generator.report(150).awaited()).isEqualTo(999);
+        batchOf(generator, "a", 151, 1001);
+        assertThat(recorder.epochs).containsExactly(9L);
+
+        generator.follow(new Frontier(999, Operator.NO_TIME, 0));
         batchOf(generator, "b", 160, 1500);
         batchOf(generator, "a", 170, 3000);
-        assertThat(recorder.epochs).containsExactly(9L, 999L, 1499L);
+        assertThat(recorder.epochs).containsExactly(9L, 999L, 1000L, 1499L);
     }
 
     @Test
-    void streamIsIdleWhenAllPartitionsAre() {
+    void watermarkOfAGrowingSourceIsOnlyItsFrontier() {
+        var generator = generator(0, Long.MAX_VALUE, false);
+        generator.partitionEvent(new PartitionEvent.Listed(PartitionSet.GROWING));
+        batchOf(generator, "a", 0, 10);
+        assertThat(recorder.epochs).isEmpty();
+
+        generator.follow(new Frontier(9, Operator.NO_TIME, 0));
+
+        assertThat(recorder.epochs).containsExactly(9L);
+    }
+
+    @Test
+    void idleSignalIsRepeatedAfterEachFrontier() {
         var generator = generator(0, 100, false);
         batchOf(generator, "a", 0, 10);
-        batchOf(generator, "a", 10);
-        batchOf(generator, "a", 110);
-        batchOf(generator, "a", 120);
+        generator.signalIdle();
+        generator.follow(new Frontier(15, Operator.NO_TIME, 0));
         batchOf(generator, "a", 130, 20);
-        assertThat(recorder.order).containsExactly("10@10", "epoch 9", "idle", "20@20", "epoch 19");
-    }
 
-    @Test
-    void highestTimestampCountsWhenAllPartitionsAreIdle() {
-        for (var last : List.of("early", "late")) {
-            recorder.epochs.clear();
-            var generator = generator(0, 100, false);
-            var first = last.equals("early") ? "late" : "early";
-            generator.partitionEvent(new PartitionEvent.Added("early"));
-            generator.partitionEvent(new PartitionEvent.Added("late"));
-            batchOf(generator, first, 0, first.equals("early") ? 25 : 95);
-            batchOf(generator, first, 1);
-            batchOf(generator, last, 50, last.equals("early") ? 25 : 95);
-            batchOf(generator, last, 51);
-            generator.partitionEvent(new PartitionEvent.Quiet(200));
-            assertThat(recorder.epochs).as("%s speaks last", last).last().isEqualTo(94L);
-        }
-    }
-
-    @Test
-    void partitionThatCouldNotBeReadIsNotQuiet() {
-        var generator = generator(0, 100, false);
-        batchOf(generator, "a", 0, 10);
-        batchOf(generator, "a", 10);
-        generator.partitionEvent(new PartitionEvent.Resumed(500));
-        batchOf(generator, "a", 501);
-        assertThat(recorder.order).containsExactly("10@10", "epoch 9");
+        assertThat(recorder.order).containsExactly("10@10", "epoch 9", "idle", "epoch 15", "idle", "20@20", "epoch 19");
     }
 
     private AbstractWatermarkGenerator holding(long disorder, long idleAfterNanos, long maxDrift) {
@@ -292,7 +280,7 @@ class WatermarkGeneratorTest {
         recorder.reached = 9;
         assertThat(generator.isPaused("a")).isTrue();
         assertThat(generator.wakeAt()).isEqualTo(Long.MAX_VALUE);
-        generator.partitionEvent(new PartitionEvent.Quiet(500));
+        assertThat(generator.report(500).awaited()).isEqualTo(9);
         batchOf(generator, "b", 501, 2000);
         assertThat(recorder.epochs).as("a is waited for").containsExactly(9L, 999L);
     }
@@ -303,7 +291,7 @@ class WatermarkGeneratorTest {
         batchOf(generator, "b", 0, 10);
         batchOf(generator, "a", 1, 1000);
         batchOf(generator, "a", 2);
-        generator.partitionEvent(new PartitionEvent.Quiet(102));
+        assertThat(generator.report(102).awaited()).isEqualTo(9);
         recorder.reached = 9;
         assertThat(generator.isPaused("a")).isFalse();
     }

@@ -1,0 +1,11 @@
+package dev.gyre.stream.operator;
+
+/** What a worker knows about the partitions of a source. */
+public enum PartitionSet {
+    /** Some are not listed or not assigned yet, so the watermark stands still. */
+    UNKNOWN,
+    /** More may appear at any time, so the watermark advances only by rounds. */
+    GROWING,
+    /** All are assigned, and no more appear. */
+    FIXED
+}

@@ -1,0 +1,77 @@
+package dev.gyre.stream.stage;
+
+import dev.gyre.stream.api.Polled;
+import dev.gyre.stream.api.ReadStatus;
+import dev.gyre.stream.api.Refresh;
+import dev.gyre.stream.api.Source;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The proof that one partition has caught up since a round began. It is a poll that ends in a settled status, and follows the
+ * partition's {@linkplain Source.Partition#refreshStatus refresh} if that offers one.
+ */
+final class Confirmation {
+    /**
+     * A demand for proof.
+     *
+     * @param number increases with each demand
+     * @param isFresh whether the external system is asked
+     * @param patienceNanos the longest wait between polls for which the next poll is awaited. A partition that has asked for a
+     *     longer one has thereby said that it has no records
+     */
+    record Demand(long number, boolean isFresh, long patienceNanos) {}
+
+    private long demanded;
+    private long confirmed;
+    private @Nullable Refresh refresh;
+    private boolean offersRefresh;
+
+    /** The wait that the last poll asked for if it was settled, and otherwise a negative number. */
+    private long settledWaitNanos = -1;
+
+    private boolean hasCaughtUp;
+
+    /** Takes note of a poll that has not finished the partition. */
+    void polled(Polled result, ReadStatus status) {
+        boolean isSettled = status != ReadStatus.BEHIND && status != ReadStatus.UNREACHABLE;
+        settledWaitNanos = isSettled && result instanceof Polled.Later(long waitNanos) ? Math.max(0, waitNanos) : -1;
+        if (settledWaitNanos >= 0) {
+            hasCaughtUp = true;
+            confirmed = refresh == null ? demanded : confirmed;
+        }
+    }
+
+    /**
+     * Begins or continues the proof, and returns whether the partition has to be polled now.
+     *
+     * @param isDue whether it is going to be polled anyway
+     */
+    boolean advance(Demand demand, Source.Partition<?> partition, boolean isDue) {
+        if (demanded != demand.number) {
+            demanded = demand.number;
+            refresh = demand.isFresh ? partition.refreshStatus().orElse(null) : null;
+            offersRefresh = refresh != null;
+        }
+        if (refresh != null && refresh.isDone()) {
+            refresh = null;
+            return true;
+        }
+        if (!offersRefresh && !isDue && settledWaitNanos > demand.patienceNanos) {
+            confirmed = demanded;
+        }
+        return false;
+    }
+
+    boolean meets(Demand demand) {
+        return confirmed == demand.number;
+    }
+
+    boolean awaitsRefresh(Demand demand) {
+        return demanded == demand.number && refresh != null;
+    }
+
+    /** Returns whether the partition has been read to its end at some time since it was opened. */
+    boolean hasCaughtUp() {
+        return hasCaughtUp;
+    }
+}

@@ -1,0 +1,14 @@
+package dev.gyre.stream.testing;
+
+import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
+import org.junit.jupiter.api.Test;
+
+/** Checks the rule of event time on logs that grow; see {@link EventTimeRun}. */
+class EventTimeSweepTest {
+    @Test
+    @Sweep
+    void noRecordThatCouldBeReadInTimeIsLate() {
+        Seeds.of(24, 1000).forEachInParallel(EventTimeRun::check);
+    }
+}
