@@ -83,7 +83,7 @@ class NodeChangeSweepTest {
     @Sweep
     @Slow
     void everyGroupEndsWithItsVotersAndItsData() {
-        Seeds.of(3, 100).pinned(1503061218, 1610067833, 1681335546).forEachInParallel(seed -> {
+        Seeds.of(3, 100).pinned(1503061218, 1610067833, 1681335546, 1468667298).forEachInParallel(seed -> {
             var world = new World();
             Simulation.of(Msg.class, world::start)
                     .nodes(NODES.size())

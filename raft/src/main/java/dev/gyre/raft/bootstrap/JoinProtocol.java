@@ -248,7 +248,8 @@ public final class JoinProtocol<E> {
             return;
         }
         if (hasJoined) {
-            if (!isShutOut(src)) {
+            // A learner does not hear of its removal, and leaves the cluster's other groups later.
+            if (!isShutOut(src) && !(replica.isRunning() && replica.wasRemoved(src))) {
                 handler.promote(src);
             }
             return;
