@@ -32,6 +32,9 @@ import java.util.function.ToLongFunction;
  * is the lowest of these, so a partition that is read slowly delays results but does not become late. After a union or
  * an exchange, partitions can no longer be told apart, and each worker treats all its records as one partition.
  *
+ * <p>A record that is in order within its partition, and could be read before the record that moved the watermark was read,
+ * is never late. Only {@link #advanceWhenIdle} sets this rule aside.
+ *
  * <p>Watermarks are generated after each batch of records, typically up to 1,024, rather than after each record. A
  * record that is further out of order than allowed may therefore still be on time, depending on where the batches end.
  * Use {@link #strict} if that must not vary. Watermarks advance only with records, unless you choose {@link #advanceWhenIdle}. The event time
@@ -88,11 +91,10 @@ public final class Timestamps<T> {
     }
 
     /**
-     * Stops waiting for a partition that has delivered no record for {@code timeout}. By default, a silent partition
-     * holds back the watermark, and with it all windows and timers. An idle partition counts again as soon as it
-     * delivers a record, but its records may be late by then. Only a partition that has
-     * {@linkplain dev.gyre.stream.api.ReadStatus#CAUGHT_UP caught up} with its input becomes idle, and not one that
-     * cannot be read.
+     * Lets the watermark pass a partition that has delivered no record for {@code timeout}. By default, such a partition
+     * holds back the watermark, and with it all windows and timers. It is passed only after it has confirmed that it has
+     * {@linkplain dev.gyre.stream.api.ReadStatus#CAUGHT_UP caught up}, and counts again as soon as it delivers a record. That
+     * record is late only if a later one had been read before it was written.
      *
      * <pre>{@code
      * Stream<Order> timed = orders.assignInstants(Order::placedAt)
@@ -101,8 +103,9 @@ public final class Timestamps<T> {
      *         .maxOutOfOrderness(Duration.ofSeconds(5));
      * }</pre>
      *
-     * <p>This lets the other partitions advance the watermark. If all partitions are idle, the watermark stands still,
-     * so no window closes and no record becomes late. Timers still fire, as if event time went on at the pace of the
+     * <p>This lets the other partitions advance the watermark, including those of streams that this one meets in a union or a
+     * join. If all are idle, the watermark advances to that of the fastest, and then stands still.
+     * Timers still fire, as if event time went on at the pace of the
      * clock, provided that every stream which leads to them has this option; see
      * {@link dev.gyre.stream.api.TimedFunction}.
      *
@@ -185,9 +188,9 @@ public final class Timestamps<T> {
      *         .inOrder();
      * }</pre>
      *
-     * <p>Which records these are depends on where batches end, unless the strategy is {@linkplain #strict strict}. A
-     * record that is on time here can still find its window closed, if its partition was idle or is new and the
-     * watermark overtakes it on the way. To receive every record that a window would drop, use {@link Windowed#lateTo}.
+     * <p>Which records these are depends on where batches end, unless the strategy is {@linkplain #strict strict}. All
+     * other records are on time at every window and join. To divert only those that a window can no longer use, call
+     * {@link Windowed#lateTo} instead.
      *
      * @param handler called when the strategy is completed, with the stream of late records, which has no watermarks
      *     before the end of the input; it must use that stream, for example by adding a sink
@@ -209,9 +212,9 @@ public final class Timestamps<T> {
      * }</pre>
      *
      * <p>Late records leave the stream here: they go to {@link #lateTo}, or are dropped and counted in the job's status.
-     * {@link Windowed#allowedLateness} therefore has no effect on them. The watermark cannot wait for input that the job
-     * does not know of, so windows may already be closed for a partition that is discovered later, and for records that
-     * are added after the job has completed.
+     * {@link Windowed#allowedLateness} therefore has no effect on them. The watermark cannot wait for input that does
+     * not exist yet, so the records of a partition that is created later may be late although they are in order. They go to
+     * {@code lateTo} as well.
      *
      * <p>This option cannot be combined with {@link #idleAfter}, which depends on the clock.
      *

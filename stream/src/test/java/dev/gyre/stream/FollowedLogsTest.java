@@ -91,6 +91,25 @@ class FollowedLogsTest {
     }
 
     @Test
+    void exampleOfTheManualReadsWhatIsThere() throws Exception {
+        append("a.log", 0, 90);
+        var data = folder.resolve("data");
+        var job = Job.named(
+                "hits",
+                flow -> flow.source("logs", TextFiles.in(logs).following(RARELY))
+                        .assignMillis(Long::parseLong)
+                        .inOrder()
+                        .keyBy("site", line -> "all")
+                        .window(Windows.tumbling(Duration.ofMinutes(1)))
+                        .count("per minute")
+                        .sink("counts", Sinks.forEach(results::add)));
+
+        LocalJob.start(job, JobSettings.workers(2).withDataDir(data)).stopWhenCaughtUp();
+
+        assertThat(counted()).isEqualTo(60);
+    }
+
+    @Test
     void runWaitsForTheTimeoutOfALogThatHasNotGrown() throws Exception {
         append("dead.log", 0, 30);
         append("live.log", 0, 150);

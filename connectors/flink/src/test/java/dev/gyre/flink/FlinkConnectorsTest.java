@@ -20,11 +20,13 @@ import dev.gyre.stream.io.TextFiles;
 import dev.gyre.testsupport.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -286,6 +288,46 @@ class FlinkConnectorsTest {
         }
 
         FlinkCluster.until(() -> EVENTS.size() == 2 * Minutes.LAST);
+    }
+
+    /** Returns a job that notes each record of two folders as counted or as late. A line is its own timestamp in seconds. */
+    private static Job followed(String first, String second) {
+        return Job.named(
+                "followed",
+                flow -> seconds(flow, "first", first)
+                        .union(seconds(flow, "second", second))
+                        .keyBy("all", line -> "all")
+                        .window(Windows.tumbling(Duration.ofSeconds(1)))
+                        .count("count")
+                        .sink("counts", Sinks.forEach(count -> EVENTS.add("counted"))));
+    }
+
+    private static dev.gyre.stream.Stream<String> seconds(Job.Flow flow, String name, String logs) {
+        return flow.source(name, TextFiles.in(Path.of(logs)).following(Duration.ofSeconds(1)))
+                .assignMillis(line -> 1_700_000_040_000L + 1000 * Long.parseLong(line))
+                .idleAfter(Duration.ofMillis(100))
+                .lateTo(late -> late.sink("late in " + name, Sinks.forEach(line -> EVENTS.add("late " + line))))
+                .inOrder();
+    }
+
+    @Test
+    void burstsIntoSilentAndNewFilesOfTwoSourcesAreNotLate() throws Exception {
+        var first = Files.createDirectory(folder.resolve("first")).toString();
+        var second = Files.createDirectory(folder.resolve("second")).toString();
+        start(FlinkCluster.environment(2), () -> followed(first, second));
+
+        var random = new Random(1);
+        int written = 0;
+        for (int burst = 1; burst <= 4; burst++) {
+            for (int i = 0; i < 20; i++) {
+                var log = Path.of(random.nextBoolean() ? first : second, random.nextInt(2 * burst) + ".log");
+                Files.writeString(log, written++ + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            }
+            int closed = written - 1;
+            FlinkCluster.until(() -> EVENTS.size() == closed);
+        }
+
+        assertThat(EVENTS).containsOnly("counted");
     }
 
     /** An endless source, which notes when it has not been polled between two requests for its lag. */

@@ -297,6 +297,17 @@ class FollowingTest {
     }
 
     @Test
+    void refreshFindsTheRowsThatWereThere() throws SQLException {
+        tables.run("CREATE TABLE t (at timestamptz, n int)");
+        try (var kit = SourceKit.of(source("at"))) {
+            kit.checkRefresh(
+                    9,
+                    () -> tables.runUnchecked(
+                            "INSERT INTO t SELECT now() - n * interval '1 s', n FROM generate_series(1, 9) n"));
+        }
+    }
+
+    @Test
     void lagOfTimesIsReported() throws SQLException {
         tables.run("CREATE TABLE t (at timestamptz, n int)");
         try (var kit = SourceKit.of(source("at"))) {

@@ -231,6 +231,22 @@ class PostgresSourceTest {
     }
 
     @Test
+    void statusAfterARefreshCoversTheCommitsBeforeIt() {
+        try (var reading = loaded()) {
+            for (int id = 2; id < 6; id++) {
+                reading.until(() -> reading.partition().statusAfterPoll() == ReadStatus.CAUGHT_UP);
+
+                database.run("INSERT INTO t VALUES (" + id + ", 'b')");
+                var refresh = reading.partition().refreshStatus().orElseThrow();
+                TestDatabase.await(refresh::isDone);
+
+                assertThat(reading.partition().statusAfterPoll()).isEqualTo(ReadStatus.BEHIND);
+                assertThat(reading.next(1)).containsExactly(Change.insert(new Item(id, "b")));
+            }
+        }
+    }
+
+    @Test
     void crashOfTheServerIsReportedAndLosesNothing() throws IOException {
         try (var reading = loaded()) {
             database.run("INSERT INTO t VALUES (2, 'b')");

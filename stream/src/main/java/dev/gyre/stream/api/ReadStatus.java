@@ -11,7 +11,8 @@ public enum ReadStatus {
     /**
      * The external system has confirmed that the partition has no further records. This is the only status in which a
      * partition becomes {@linkplain dev.gyre.stream.Timestamps#idleAfter idle}. It remains valid while the next routine
-     * request is in flight, unless that request is overdue.
+     * request is in flight, unless that request is overdue; the job asks for a {@linkplain Source.Partition#refreshStatus newer
+     * answer} before it relies on it.
      */
     CAUGHT_UP,
 

@@ -1,6 +1,7 @@
 package dev.gyre.stream.io;
 
 import dev.gyre.core.Problem;
+import dev.gyre.stream.api.Refresh;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.files.AppendingWriter;
@@ -282,6 +283,11 @@ public final class TextFiles implements Source<String> {
     @Override
     public Optional<Duration> listedEvery() {
         return lines.listedEvery();
+    }
+
+    @Override
+    public Optional<Refresh> refreshPartitions() {
+        return lines.refreshPartitions();
     }
 
     /** Returns true, so that reading resumes in a file that disappears and returns. */

@@ -7,6 +7,7 @@ import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.RawRecord;
 import dev.gyre.stream.api.ReadStatus;
+import dev.gyre.stream.api.Refresh;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.codec.Types;
 import java.time.Duration;
@@ -164,6 +165,11 @@ final class RestartableSource<T> {
     /** Returns the status of a partition that has just been polled and is not finished. */
     ReadStatus status(String name) {
         return Objects.requireNonNull(reader(name).statusAfterPoll(), () -> "partition " + name + " has a null status");
+    }
+
+    /** Asks a partition to refresh its status. One that does not offer that is up to date with its next poll. */
+    Refresh refresh(String name) {
+        return reader(name).refreshStatus().orElse(Refresh.DONE);
     }
 
     /** Returns the lag of all open partitions together. */

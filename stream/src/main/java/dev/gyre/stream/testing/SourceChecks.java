@@ -51,6 +51,39 @@ record SourceChecks<T>(RestartableSource<T> partitions) {
                         () -> "the lag is " + partitions.lag() + ", although all records have been emitted");
     }
 
+    void refresh(int records, Runnable append) {
+        drain(partitions);
+        long before = partitions.inputs();
+        append.run();
+        partitions.source.refreshPartitions().ifPresent(listing -> {
+            patience().await(listing::isDone, () -> "the result of refreshPartitions() is still not done");
+            partitions.find();
+        });
+        partitions.unfinished().forEach(this::confirm);
+        long read = partitions.inputs() - before;
+        require(
+                read >= records,
+                "the source claims to have caught up after " + read + " of the " + records
+                        + " records that were appended, so the others could become late: implement refreshStatus() and refreshPartitions()");
+    }
+
+    /** Polls a partition until it has caught up after a refresh. */
+    private void confirm(String name) {
+        var refresh = partitions.refresh(name);
+        patience()
+                .await(
+                        () -> {
+                            boolean isFresh = refresh.isDone();
+                            var polled = partitions.poll(name, BATCH);
+                            return polled instanceof Polled.Finished
+                                    || (isFresh
+                                            && polled instanceof Polled.Later
+                                            && !RestartableSource.isWaiting(partitions.status(name)));
+                        },
+                        () -> "partition " + name
+                                + (refresh.isDone() ? " has not caught up" : " has not completed its refreshStatus()"));
+    }
+
     void outage(Runnable cut, Runnable restore) {
         drain(partitions);
         require(partitions.unfinishedCount() > 0, "all partitions are finished, so an outage cannot show");

@@ -227,6 +227,19 @@ public final class SourceKit<T> implements AutoCloseable {
     }
 
     /**
+     * Checks that the source proves that it has caught up. The kit reads everything, has records appended, and then asks as a job
+     * does before it lets the watermark pass a silent partition; see {@link Source.Partition#refreshStatus}. No partition may
+     * claim to have caught up before it has emitted its share of them.
+     *
+     * @param records the number of records that {@code append} adds
+     * @param append adds them, also to new partitions if the source has {@link Source#refreshPartitions}
+     * @since 0.5.0
+     */
+    public void checkRefresh(int records, Runnable append) {
+        checks.refresh(records, append);
+    }
+
+    /**
      * Checks that an outage is not taken for idleness. After the source has caught up and has been cut off, each
      * partition must become {@link ReadStatus#UNREACHABLE} or throw, and one that is opened meanwhile must not claim to
      * have caught up. Afterwards all must catch up again.

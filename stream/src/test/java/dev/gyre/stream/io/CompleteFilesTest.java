@@ -183,6 +183,14 @@ class CompleteFilesTest {
     }
 
     @Test
+    void refreshFindsAFileBeforeTheNextRegularListing() {
+        put("a", "1");
+        try (var kit = SourceKit.of(followed.following(Duration.ofHours(1)).lines())) {
+            kit.checkRefresh(1, () -> put("b", "2"));
+        }
+    }
+
+    @Test
     void outageIsNotIdleness() {
         put("a", "1");
         try (var kit = SourceKit.of(followed.lines())) {

@@ -388,6 +388,17 @@ class FileSourceTest {
     }
 
     @Test
+    void followedFolderFindsNewLinesAndFilesOnDemand() throws IOException {
+        append(file, "one\n");
+        try (var kit = SourceKit.of(TextFiles.in(inbox).following(Duration.ofHours(1)))) {
+            kit.checkRefresh(2, unchecked(() -> {
+                append(file, "two\n");
+                append(inbox.resolve("new.txt"), "three\n");
+            }));
+        }
+    }
+
+    @Test
     void followedSourcesKeepTheContract() throws IOException {
         var away = home.resolve("away");
         for (var files : List.of(TextFiles.in(inbox), TextFiles.file(file))) {

@@ -6,15 +6,18 @@ import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.RawRecord;
 import dev.gyre.stream.api.ReadStatus;
+import dev.gyre.stream.api.Refresh;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.connector.BackgroundThread;
 import dev.gyre.stream.connector.ReadAhead;
+import dev.gyre.stream.connector.RefreshRequests;
 import dev.gyre.stream.testing.RemoteJournal.Page;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 
 /** The example of docs/reference/connectors/custom.md: the reader of one shard of a {@link RemoteSource}. */
 final class ShardReader implements Source.Partition<Long> {
@@ -24,6 +27,7 @@ final class ShardReader implements Source.Partition<Long> {
     private final String shard;
     private final ReadAhead.Queue<Page> queue;
     private final BackgroundThread thread;
+    private final RefreshRequests refreshes = new RefreshRequests();
 
     // Written by the background thread.
     private volatile ReadStatus fetchStatus = ReadStatus.BEHIND;
@@ -58,7 +62,9 @@ final class ShardReader implements Source.Partition<Long> {
         long room = queue.room();
         if (room > 0) {
             try {
+                long served = refreshes.latest();
                 fetchStatus = journal.read(shard, fetched, room).map(this::add).orElse(ReadStatus.GONE);
+                refreshes.complete(served);
             } catch (IOException e) {
                 fetchStatus = ReadStatus.UNREACHABLE;
             }
@@ -117,6 +123,11 @@ final class ShardReader implements Source.Partition<Long> {
     @Override
     public ReadStatus statusAfterPoll() {
         return status;
+    }
+
+    @Override
+    public Optional<Refresh> refreshStatus() {
+        return Optional.of(refreshes.add());
     }
 
     @Override

@@ -113,6 +113,15 @@ class SourceKitTest {
     }
 
     @Test
+    void partitionMustNotClaimToHaveCaughtUpFromAnOldAnswer() {
+        passes(journal.source(), kit -> kit.checkRefresh(3, () -> journal.append("a", "7", "8", "9")));
+        fails(
+                journal.source(),
+                kit -> kit.checkRefresh(3, () -> journal.append("a", "10")),
+                "after 1 of the 3 records");
+    }
+
+    @Test
     void lagMustRiseAndFall() {
         Runnable append = () -> journal.append("a", "7", "8", "9");
         passes(journal.source(), kit -> kit.checkLag(append));
