@@ -151,7 +151,7 @@ class FollowedLogsTest {
 
     @Test
     void completedJobContinuesFromItsSlowestLog() throws Exception {
-        for (int run = 0; run < 3; run++) {
+        for (long run = 0; run < 3; run++) {
             append("fast.log", 600 * run + 300, 600 * run + 900);
             append("slow.log", 600 * run, 600 * run + 600);
             try (var running = start(TextFiles.in(logs), 2, Timestamps::strict)) {

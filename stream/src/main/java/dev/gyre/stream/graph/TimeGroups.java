@@ -1,4 +1,5 @@
 package dev.gyre.stream.graph;
+import java.util.NavigableSet;
 
 import dev.gyre.stream.time.TimeGroup;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ public final class TimeGroups {
                 .filter(meeting -> !meeting.isEmpty())
                 .distinct()
                 .toList();
-        var groups = new ArrayList<SortedSet<Integer>>();
+        var groups = new ArrayList<NavigableSet<Integer>>();
         for (var stage : plan.stages()) {
             if (stage.root().part() instanceof Vertex.Part.Reads) {
                 groups.add(new TreeSet<>(List.of(stage.index())));
@@ -42,13 +43,13 @@ public final class TimeGroups {
             groups.add(joined);
         }
         return groups.stream()
-                .sorted(Comparator.comparing(SortedSet::first))
+                .sorted(Comparator.comparing(NavigableSet::first))
                 .map(stages -> group(plan, stages, generators, meetings))
                 .toList();
     }
 
     private static TimeGroup group(
-            Plan plan, SortedSet<Integer> stages, List<Vertex> generators, List<List<Vertex>> meetings) {
+            Plan plan, NavigableSet<Integer> stages, List<Vertex> generators, List<List<Vertex>> meetings) {
         var own = generators.stream()
                 .filter(generator -> stages.contains(stageOf(plan, generator)))
                 .toList();

@@ -1,5 +1,6 @@
 package dev.gyre.stream.stage;
 
+import dev.gyre.stream.api.Refresh;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.operator.AbstractWatermarkGenerator;
 import dev.gyre.stream.operator.PartitionSet;

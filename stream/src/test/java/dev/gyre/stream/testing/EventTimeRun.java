@@ -96,7 +96,7 @@ public final class EventTimeRun {
 
     private void drawLogs() {
         var kinds = random.ints(1 + random.nextInt(2), 0, LiveLog.Kind.values().length)
-                .mapToObj(i -> LiveLog.Kind.values()[i])
+                .mapToObj(i -> List.of(LiveLog.Kind.values()).get(i))
                 .toList();
         var partitions = IntStream.range(0, kinds.size())
                 .boxed()
