@@ -693,7 +693,7 @@ public final class LocalJob implements JobHandle, HostHandle {
      * LocalJob.start(job, JobSettings.workers(2).withDataDir(data)).stopWhenCaughtUp();
      * }</pre>
      *
-     * <p>The method returns once every partition has been read to its end at some time since the start. A partition that has no
+     * <p>The method returns once every partition has been read to its end at some time after this call. A partition that has no
      * new record and holds back the watermark is first given its {@linkplain Timestamps#idleAfter idle timeout}, if it has one.
      * The sources must follow their input: if all of them end, the job completes, which fires all windows.
      *
@@ -714,7 +714,11 @@ public final class LocalJob implements JobHandle, HostHandle {
                         "job \"" + job.name() + "\" would forget its open windows and its positions when it stops:"
                                 + " add withDataDir to its settings");
             }
-            await(lifecycle.caughtUp());
+            var caughtUp = lifecycle.catchUp();
+            if (!isClosed) {
+                host.nodeIds().forEach(id -> leader.send(id, new JobMessage.Woken()));
+            }
+            await(caughtUp);
             if (!stop(ChronoUnit.FOREVER.getDuration())) {
                 throwIfFailed();
                 if (Thread.interrupted()) {

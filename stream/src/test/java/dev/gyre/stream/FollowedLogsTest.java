@@ -137,6 +137,33 @@ class FollowedLogsTest {
     }
 
     @Test
+    void runOutlastsTheTimeoutOfAQuietLogThatKeepsAnotherPaused() throws Exception {
+        append("quiet.log", 0, 1);
+        append("busy.log", 0, 6001);
+
+        start(
+                        TextFiles.in(logs).following(Duration.ofMillis(20)),
+                        2,
+                        options -> options.idleAfter(Duration.ofMillis(300)).maxDrift(Duration.ofSeconds(5)))
+                .stopWhenCaughtUp();
+
+        assertThat(counted()).isEqualTo(6001);
+    }
+
+    @Test
+    void jobThatHasBeenRunningReadsWhatWasWrittenBeforeItIsToldToStop() throws Exception {
+        append("a.log", 0, 61);
+        var running = start(TextFiles.in(logs).following(RARELY), 2, options -> options);
+        await().until(() -> counted() == 60);
+        append("a.log", 61, 121);
+        append("new.log", 60, 121);
+
+        running.stopWhenCaughtUp();
+
+        assertThat(counted()).isEqualTo(180);
+    }
+
+    @Test
     void jobWithoutADataFolderRefusesToStopWithOpenWindows() throws Exception {
         var job = Job.named(
                 "hits",

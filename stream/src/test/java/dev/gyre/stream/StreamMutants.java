@@ -174,27 +174,27 @@ final class StreamMutants {
                             "return isNeeded && servedRequest",
                             "return false && servedRequest"),
                     new Mutant(
-                            1,
+                            3,
                             "a round ends before new partitions have been opened",
                             "time/RoundLeader",
                             "report.assignments() < listed",
                             "false"),
                     new Mutant(
-                            1,
+                            9,
                             "a round confirms records that were read during it",
                             "time/RoundLeader",
                             "Math.min(round.targets.get(stream), after.limit(stream))",
                             "after.target(stream)"),
                     new Mutant(
-                            1,
+                            3,
                             "each worker of a growing source advances by itself",
                             "operator/WatermarkGenerator",
                             "partitionSet == PartitionSet.FIXED && !partitions.isEmpty()",
                             "partitionSet != PartitionSet.UNKNOWN && !partitions.isEmpty()"),
                     new Mutant(
-                            1, "receivers skip idle senders", "exchange/WatermarkMerger", "timedEdges.set(edge);", ""),
+                            7, "receivers skip idle senders", "exchange/WatermarkMerger", "timedEdges.set(edge);", ""),
                     new Mutant(
-                            1,
+                            96,
                             "a restored watermark does not count at the source",
                             "operator/ExchangeOutlet",
                             "return transport.highestDownstream(edge);",

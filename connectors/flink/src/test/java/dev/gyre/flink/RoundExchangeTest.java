@@ -39,6 +39,7 @@ class RoundExchangeTest {
                             0,
                             0,
                             StageReport.Input.BEHIND,
+                            false,
                             List.of(new StreamReport(reached, reached, frontier, StreamReport.UNBOUNDED, 0, false))));
             doAnswer(call -> {
                         Round latest = call.getArgument(0);

@@ -1,12 +1,11 @@
 package dev.gyre.stream.graph;
-import java.util.NavigableSet;
 
 import dev.gyre.stream.time.TimeGroup;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 

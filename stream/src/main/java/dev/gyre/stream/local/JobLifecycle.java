@@ -54,6 +54,7 @@ public final class JobLifecycle {
     private volatile @Nullable RuntimeException refusal;
     private volatile boolean isCheckingRestore;
     private volatile boolean restoresState;
+    private volatile boolean awaitsCatchUp;
     private volatile boolean wasComplete;
     private volatile boolean hasFailed;
     private volatile @Nullable RuntimeException workerFailure;
@@ -106,8 +107,9 @@ public final class JobLifecycle {
         return stopped;
     }
 
-    /** Returns the milestone that is reached when the job has read what its sources had, or has stopped. */
-    public Milestone caughtUp() {
+    /** Returns a milestone that is reached when the job has read what its sources have now, or has stopped. Wake the workers then. */
+    public Milestone catchUp() {
+        awaitsCatchUp = true;
         return caughtUp;
     }
 
@@ -232,6 +234,11 @@ public final class JobLifecycle {
         @Override
         public void registered() {
             registered.countDown();
+        }
+
+        @Override
+        public boolean awaitsCatchUp() {
+            return awaitsCatchUp;
         }
 
         @Override

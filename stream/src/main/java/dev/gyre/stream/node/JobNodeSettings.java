@@ -138,7 +138,12 @@ public record JobNodeSettings(
             return Optional.empty();
         }
 
-        /** Called at one node when the job has read all that its sources had at the start of the generation. */
+        /** Returns whether {@link #caughtUp} is wanted. This is called before each step of the worker. */
+        default boolean awaitsCatchUp() {
+            return false;
+        }
+
+        /** Called at one node when the job has read all that its sources had when {@link #awaitsCatchUp} first returned true. */
         default void caughtUp() {}
 
         /** Called when a completed or suspended job has been resumed. */

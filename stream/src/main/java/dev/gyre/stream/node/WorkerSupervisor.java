@@ -306,6 +306,9 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
         guarded(() -> {
             long now = node.nowNanos();
             monitor.stepBegins();
+            if (settings.watcher().awaitsCatchUp()) {
+                current.catchUp();
+            }
             boolean isBusy = NonInlinedCall.get(() -> current.step(now, node::nowNanos));
             monitor.stepEnded(isBusy);
             heap.check(current::keyedOperators);

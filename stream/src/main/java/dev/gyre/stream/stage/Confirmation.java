@@ -21,6 +21,9 @@ final class Confirmation {
      */
     record Demand(long number, boolean isFresh, long patienceNanos) {}
 
+    /** The number of checks, which are a second apart, after which a refresh is reported. */
+    private static final int CHECKS_UNTIL_OVERDUE = 10;
+
     private long demanded;
     private long confirmed;
     private @Nullable Refresh refresh;
@@ -30,9 +33,14 @@ final class Confirmation {
     private long settledWaitNanos = -1;
 
     private boolean hasCaughtUp;
+    private boolean hasGrownSince;
+
+    /** The number of {@linkplain #isOverdue checks} during the present refresh. */
+    private int checks;
 
     /** Takes note of a poll that has not finished the partition. */
-    void polled(Polled result, ReadStatus status) {
+    void polled(Polled result, ReadStatus status, boolean hadRecords) {
+        hasGrownSince |= hasCaughtUp && hadRecords;
         boolean isSettled = status != ReadStatus.BEHIND && status != ReadStatus.UNREACHABLE;
         settledWaitNanos = isSettled && result instanceof Polled.Later(long waitNanos) ? Math.max(0, waitNanos) : -1;
         if (settledWaitNanos >= 0) {
@@ -51,6 +59,7 @@ final class Confirmation {
             demanded = demand.number;
             refresh = demand.isFresh ? partition.refreshStatus().orElse(null) : null;
             offersRefresh = refresh != null;
+            checks = 0;
         }
         if (refresh != null && refresh.isDone()) {
             refresh = null;
@@ -73,5 +82,16 @@ final class Confirmation {
     /** Returns whether the partition has been read to its end at some time since it was opened. */
     boolean hasCaughtUp() {
         return hasCaughtUp;
+    }
+
+    /** Returns whether the partition has had no record since it first caught up. */
+    boolean hasSettled() {
+        return hasCaughtUp && !hasGrownSince;
+    }
+
+    /** Counts a check, and returns whether a refresh has been outstanding for many of them. */
+    boolean isOverdue() {
+        checks = refresh == null || refresh.isDone() ? 0 : Math.min(checks + 1, CHECKS_UNTIL_OVERDUE);
+        return checks == CHECKS_UNTIL_OVERDUE;
     }
 }

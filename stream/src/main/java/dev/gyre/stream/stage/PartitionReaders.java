@@ -221,11 +221,11 @@ public final class PartitionReaders {
         return hadMore;
     }
 
-    /** Has the silent partitions confirm that they have caught up, and returns how many have yet to do so. */
-    int confirm(Confirmation.Demand demand, Predicate<String> isSilent, long nowNanos) {
+    /** Has the selected partitions confirm that they have caught up, and returns how many have yet to do so. */
+    int confirm(Confirmation.Demand demand, Predicate<String> isSelected, long nowNanos) {
         int missing = 0;
         for (var reader : open) {
-            if (!reader.confirmation.meets(demand) && isSilent.test(reader.name)) {
+            if (!reader.confirmation.meets(demand) && isSelected.test(reader.name)) {
                 if (ConnectorCalls.get(
                         name, () -> reader.confirmation.advance(demand, reader.partition, isDue(reader, nowNanos)))) {
                     reader.wakeAt = Long.MIN_VALUE;
@@ -248,11 +248,23 @@ public final class PartitionReaders {
         }
         var input = partitionSet == PartitionSet.UNKNOWN ? StageReport.Input.BEHIND : StageReport.Input.CAUGHT_UP;
         for (int i = 0; input != StageReport.Input.BEHIND && i < open.size(); i++) {
-            if (!open.get(i).confirmation.hasCaughtUp()) {
-                input = isPaused.test(open.get(i).name) ? StageReport.Input.PAUSED : StageReport.Input.BEHIND;
+            if (isPaused.test(open.get(i).name)) {
+                input = StageReport.Input.PAUSED;
+            } else if (!open.get(i).confirmation.hasCaughtUp()) {
+                input = StageReport.Input.BEHIND;
             }
         }
         return input;
+    }
+
+    /** Returns whether one of the selected partitions is being polled, and has had no record since it first caught up. */
+    boolean hasSettled(Predicate<String> isSelected) {
+        for (var reader : open) {
+            if (reader.confirmation.hasSettled() && isSelected.test(reader.name) && !isPaused.test(reader.name)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns whether no partition is worth polling now. */
@@ -295,7 +307,7 @@ public final class PartitionReaders {
             next.status = Objects.requireNonNull(status, "statusAfterPoll() returned null");
             events.accept(new PartitionEvent.Status(next.name, status));
         }
-        next.confirmation.polled(polled, status);
+        next.confirmation.polled(polled, status, output.emitted() > emittedBefore);
         if (next.isForgotten && !hadMore && status != ReadStatus.BEHIND && output.emitted() == emittedBefore) {
             close(next);
         }
@@ -344,6 +356,14 @@ public final class PartitionReaders {
                     namesWith(ReadStatus.GONE),
                     OperatorProblem.PARTITION_GONE,
                     "cannot be found any more; event time does not wait",
+                    warnings);
+            describe(
+                    open.stream()
+                            .filter(reader -> reader.confirmation.isOverdue())
+                            .map(reader -> reader.name)
+                            .toList(),
+                    OperatorProblem.WATERMARK_WAITING,
+                    "has not answered for ten seconds whether it has caught up, and event time waits for that",
                     warnings);
             var lag = Lag.UNKNOWN;
             for (var reader : open) {

@@ -43,6 +43,7 @@ public final class RoundMember {
     private final List<Integer> streams;
 
     private final List<Timekeeper> timekeepers;
+    private final boolean hasTimeout;
     private final long patienceNanos;
 
     /** The number of the round that is being answered, or 0. */
@@ -52,6 +53,7 @@ public final class RoundMember {
     private final long[] activities;
 
     private Confirmation.Demand demand = new Confirmation.Demand(0, false, 0);
+    private boolean asksAll;
     private boolean hasAsked;
     private long nextAskNanos = Long.MIN_VALUE;
     private long wakeAtNanos = Long.MAX_VALUE;
@@ -80,6 +82,9 @@ public final class RoundMember {
                 .map(stream -> chain.timekeeper(group.streams().get(stream).vertex()))
                 .toList();
         activities = new long[streams.size()];
+        hasTimeout = !chain.watermarkGenerators().isEmpty()
+                && chain.watermarkGenerators().stream()
+                        .allMatch(generator -> generator.idleAfterNanos() < Long.MAX_VALUE);
         patienceNanos = chain.watermarkGenerators().stream()
                 .mapToLong(AbstractWatermarkGenerator::idleAfterNanos)
                 .filter(nanos -> nanos < Long.MAX_VALUE)
@@ -134,7 +139,8 @@ public final class RoundMember {
         }
         if (round == 0 && isOpen) {
             round = latest.number();
-            boolean isFresh = latest.question() == Question.CAUGHT_UP;
+            boolean isFresh = latest.question().isFresh();
+            asksAll = latest.question() == Question.ALL_CAUGHT_UP;
             demand = new Confirmation.Demand(demand.number() + 1, isFresh, isFresh ? patienceNanos : -1);
             hasAsked = false;
             Arrays.setAll(activities, i -> timekeepers.get(i).activity());
@@ -166,25 +172,27 @@ public final class RoundMember {
             reports.add(timekeeper.report(nowNanos));
         }
         wakeAtNanos = Long.MAX_VALUE;
-        boolean hasAnswered = round != 0 && haveSilentPartitionsCaughtUp(nowNanos) && listingRequest() == 0;
+        boolean hasAnswered = round != 0 && havePartitionsCaughtUp(nowNanos) && listingRequest() == 0;
         return new StageReport(
                 stage,
                 hasAnswered ? round : 0,
                 assignments,
                 hasAnswered && servedRequest == demand.number() ? listed : 0,
                 partitions == null ? StageReport.Input.EXHAUSTED : partitions.input(),
+                hasTimeout && partitions != null && partitions.hasSettled(partition -> !isSilent(partition)),
                 reports);
     }
 
-    private boolean haveSilentPartitionsCaughtUp(long nowNanos) {
-        if (partitions == null || chain.watermarkGenerators().isEmpty()) {
+    private boolean havePartitionsCaughtUp(long nowNanos) {
+        if (partitions == null) {
             return true;
         }
         if (!hasAsked && demand.isFresh() && nowNanos < nextAskNanos) {
             wakeAtNanos = nextAskNanos;
             return false;
         }
-        int missing = partitions.confirm(demand, this::isSilent, nowNanos);
+        int missing = partitions.confirm(
+                demand, asksAll ? partition -> !chain.isPaused(partition) : this::isSilent, nowNanos);
         if (!hasAsked && demand.isFresh() && missing > 0) {
             nextAskNanos = nowNanos + MIN_PAUSE_NANOS + missing * PAUSE_NANOS_PER_PARTITION;
         }

@@ -64,7 +64,8 @@ record SourceChecks<T>(RestartableSource<T> partitions) {
         require(
                 read >= records,
                 "the source claims to have caught up after " + read + " of the " + records
-                        + " records that were appended, so the others could become late: implement refreshStatus() and refreshPartitions()");
+                        + " records that were appended, so the others could become late. Check that all were appended, and that"
+                        + " refreshStatus() and, for a new partition, refreshPartitions() return a refresh that is done only with a new answer");
     }
 
     /** Polls a partition until it has caught up after a refresh. */

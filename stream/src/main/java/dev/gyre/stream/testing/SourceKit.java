@@ -236,6 +236,10 @@ public final class SourceKit<T> implements AutoCloseable {
      * @since 0.5.0
      */
     public void checkRefresh(int records, Runnable append) {
+        if (records < 1) {
+            throw new IllegalArgumentException(
+                    "checkRefresh: at least one record must be appended, but the count was " + records);
+        }
         checks.refresh(records, append);
     }
 

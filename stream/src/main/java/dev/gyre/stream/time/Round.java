@@ -18,8 +18,15 @@ public record Round(long number, Question question, List<Frontier> frontiers) {
         NONE,
         /** Whether no poll is due. This is enough for a step of the clock, which no record has caused. */
         UNCHANGED,
-        /** Whether the external systems have anything that has not been read. */
-        CAUGHT_UP
+        /** Whether the silent partitions have anything that has not been read, and whether there are new ones. */
+        CAUGHT_UP,
+        /** The same for all partitions that are not paused, because the job is about to stop. */
+        ALL_CAUGHT_UP;
+
+        /** Returns whether the external systems are asked. */
+        public boolean isFresh() {
+            return this == CAUGHT_UP || this == ALL_CAUGHT_UP;
+        }
     }
 
     /** Returns the form in which this round is sent. */

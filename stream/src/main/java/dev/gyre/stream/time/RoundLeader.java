@@ -30,8 +30,8 @@ public final class RoundLeader {
     /** The interval at which a frontier follows the clock. Each watermark makes the windows visit all their key groups. */
     private static final long CLOCK_STEP_NANOS = 50_000_000;
 
-    /** One round finds the last frontier, and the answers to the next show that all workers have emitted it. */
-    private static final int ROUNDS_TO_CATCH_UP = 2;
+    /** One round has the input read, the next finds its frontier, and the answers to the third show that all have emitted that. */
+    private static final int ROUNDS_TO_CATCH_UP = 3;
 
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -41,7 +41,7 @@ public final class RoundLeader {
      * @param before the reports when it began
      * @param targets by stream, the frontier that it is to confirm
      */
-    private record Open(Question question, Survey before, List<Long> targets, boolean hadCaughtUp) {}
+    private record Open(Question question, Survey before, List<Long> targets, boolean wasAnyPaused) {}
 
     private final TimeGroup group;
     private final int workers;
@@ -56,6 +56,7 @@ public final class RoundLeader {
 
     private long number;
     private @Nullable Open open;
+    private boolean isCatchUpWanted;
     private int roundsCaughtUp;
     private boolean hasNews;
 
@@ -72,6 +73,12 @@ public final class RoundLeader {
     public void receive(int worker, StageReport report) {
         reports.computeIfAbsent(report.stage(), first -> new TreeMap<>()).put(worker, report);
         hasNews = true;
+    }
+
+    /** Has the workers read what their sources have from now on, after which {@link #input} says so. Later calls do nothing. */
+    public void catchUp() {
+        hasNews |= !isCatchUpWanted;
+        isCatchUpWanted = true;
     }
 
     /** Ends the round if all have answered, and begins the next if one is needed. Returns whether {@link #round} has changed. */
@@ -113,7 +120,7 @@ public final class RoundLeader {
 
     /**
      * Returns how far the group has read its input. {@link Input#CAUGHT_UP} means that every partition has been read to its
-     * end at some time, and that all workers have emitted the watermarks which follow from that.
+     * end at some time after {@link #catchUp}, and that all workers have emitted the watermarks which follow from that.
      */
     public Input input() {
         if (roundsCaughtUp >= ROUNDS_TO_CATCH_UP) {
@@ -129,6 +136,10 @@ public final class RoundLeader {
                                 && byWorker.values().stream()
                                         .map(StageReport::input)
                                         .allMatch(condition));
+    }
+
+    private boolean isAnyPaused() {
+        return !haveAllReported(input -> input != Input.PAUSED);
     }
 
     private Survey survey() {
@@ -163,7 +174,7 @@ public final class RoundLeader {
     }
 
     private void finish(Open round, Survey after) {
-        boolean isProof = round.question == Question.CAUGHT_UP;
+        boolean isProof = round.question.isFresh();
         for (int stream = 0; stream < frontiers.size(); stream++) {
             var known = frontiers.get(stream);
             long confirmed = Math.min(round.targets.get(stream), after.limit(stream));
@@ -178,9 +189,11 @@ public final class RoundLeader {
                             isProof && wasSilent ? number : known.silentIn()));
         }
         if (isProof && roundsCaughtUp < ROUNDS_TO_CATCH_UP) {
-            boolean mayResume = !haveAllReported(input -> input != Input.PAUSED)
+            boolean mayResume = (round.wasAnyPaused || isAnyPaused())
                     && streams().anyMatch(stream -> after.slowest(stream) != round.before.slowest(stream));
-            roundsCaughtUp = round.hadCaughtUp && isCatchingUp(after) && !mayResume ? roundsCaughtUp + 1 : 0;
+            roundsCaughtUp = round.question == Question.ALL_CAUGHT_UP && isCatchingUp(after) && !mayResume
+                    ? roundsCaughtUp + 1
+                    : 0;
         }
     }
 
@@ -208,7 +221,11 @@ public final class RoundLeader {
     private @Nullable Open next(Survey survey, long nowNanos) {
         boolean hasCaughtUp = isCatchingUp(survey);
         if (hasCaughtUp || streams().anyMatch(stream -> needsProof(stream, survey))) {
-            return new Open(Question.CAUGHT_UP, survey, targets(survey, survey::target), hasCaughtUp);
+            return new Open(
+                    hasCaughtUp ? Question.ALL_CAUGHT_UP : Question.CAUGHT_UP,
+                    survey,
+                    targets(survey, survey::target),
+                    isAnyPaused());
         }
         if (nowNanos < wakeAt()) {
             return null;
@@ -227,9 +244,17 @@ public final class RoundLeader {
 
     /** Returns whether the workers have read what was there, and the rounds that confirm it have yet to end. */
     private boolean isCatchingUp(Survey survey) {
-        return input() == Input.BEHIND
+        return isCatchUpWanted
+                && input() == Input.BEHIND
                 && haveAllReported(input -> input != Input.BEHIND)
-                && streams().noneMatch(survey::awaitsTimeout);
+                && streams().noneMatch(survey::awaitsTimeout)
+                && !(isAnyPaused() && mayAnyFallSilent());
+    }
+
+    private boolean mayAnyFallSilent() {
+        return reports.values().stream()
+                .flatMap(byWorker -> byWorker.values().stream())
+                .anyMatch(StageReport::mayFallSilent);
     }
 
     private boolean needsProof(int stream, Survey survey) {

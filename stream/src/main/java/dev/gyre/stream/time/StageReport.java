@@ -13,10 +13,17 @@ import java.util.stream.LongStream;
  * @param assignments how many assignments of partitions the worker has carried out
  * @param listed if this worker has listed the source for that round, the number of assignments after which all listed
  *     partitions have a reader; otherwise 0
+ * @param mayFallSilent whether a partition has had no record since it caught up, and is going to become silent unless it gets one
  * @param streams one report for each of the {@linkplain TimeGroup#streamsOf stage's streams}
  */
 public record StageReport(
-        int stage, long answered, long assignments, long listed, Input input, List<StreamReport> streams) {
+        int stage,
+        long answered,
+        long assignments,
+        long listed,
+        Input input,
+        boolean mayFallSilent,
+        List<StreamReport> streams) {
     /** How far the worker has read the input that was there when it opened its partitions. */
     public enum Input {
         BEHIND,
@@ -36,6 +43,7 @@ public record StageReport(
                 Long.MAX_VALUE,
                 0,
                 Input.EXHAUSTED,
+                false,
                 Collections.nCopies(group.streamsOf(stage).size(), StreamReport.ENDED));
     }
 
@@ -46,7 +54,8 @@ public record StageReport(
                 .add(answered)
                 .add(assignments)
                 .add(listed)
-                .add(List.of(Input.values()).indexOf(input));
+                .add(List.of(Input.values()).indexOf(input))
+                .add(mayFallSilent ? 1 : 0);
         streams.forEach(stream -> stream.write(out));
         return out.build().toArray();
     }
@@ -58,10 +67,11 @@ public record StageReport(
         long assignments = in.get();
         long listed = in.get();
         var input = Input.values()[Math.toIntExact(in.get())];
+        boolean mayFallSilent = in.get() != 0;
         var streams = new ArrayList<StreamReport>();
         while (in.hasRemaining()) {
             streams.add(StreamReport.read(in));
         }
-        return new StageReport(stage, answered, assignments, listed, input, streams);
+        return new StageReport(stage, answered, assignments, listed, input, mayFallSilent, streams);
     }
 }

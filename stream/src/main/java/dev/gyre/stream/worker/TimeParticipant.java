@@ -245,7 +245,12 @@ final class TimeParticipant {
         }
     }
 
-    /** Returns true once, at the leader, when the job has read what its sources had, and at least one of them may get more. */
+    /** Has the job find out when it has read what its sources have now. Call this at all workers, and again after a rescale. */
+    void catchUp() {
+        leaders.forEach(RoundLeader::catchUp);
+    }
+
+    /** Returns true once, at the leader, when the job has {@linkplain #catchUp caught up}, and at least one source may get more. */
     boolean pollCaughtUp() {
         if (hasCaughtUp || leaders.stream().noneMatch(rounds -> rounds.input() == Input.CAUGHT_UP)) {
             return false;

@@ -406,6 +406,11 @@ public final class Worker {
         stages.source(source).assigned(areAllAssigned, mayGrow);
     }
 
+    /** Asks for {@link WorkerOutput#caughtUp} once the job has read what its sources have now. Call this before every step. */
+    public void catchUp() {
+        time.catchUp();
+    }
+
     /** Returns the role of a source's stage in the rounds of event time. */
     public RoundMember rounds(String source) {
         return time.of(stages.source(source));

@@ -16,7 +16,7 @@ public interface WorkerOutput extends FrameOutput, PartOutput {
     /** Reports that the worker's sinks have committed the output of a committed snapshot. */
     default void sinksCommitted(long snapshot) {}
 
-    /** Reports, at one worker, that the job has read all that its sources had when this generation began. */
+    /** Reports, at one worker, that the job has read what {@link Worker#catchUp} has asked for. */
     default void caughtUp() {}
 
     /** Reports that a partition has been read to its end. */

@@ -178,6 +178,11 @@ public final class EventTimeRun {
         var job = job();
         var watcher = new JobNodeSettings.Watcher() {
             @Override
+            public boolean awaitsCatchUp() {
+                return stopsWhenCaughtUp;
+            }
+
+            @Override
             public void caughtUp() {
                 onCaughtUp.run();
             }
@@ -215,10 +220,10 @@ public final class EventTimeRun {
         run.check(this::verify);
     }
 
-    /** Runs the job like cron. The first run that begins after the last append must leave nothing to do, except for
-     * partitions to time out: one run for those that it has read, and one for those that they have kept paused. */
+    /** Runs the job like cron. The first run that begins after the last append must leave nothing to do, except for the
+     * partitions that it has read to time out in the next. */
     private void stopAndResume(SimulationRun<JobMessage> run, Consumer<Request> ask) {
-        var runsLeft = new AtomicInteger(!hasIdleTimeout ? 1 : limitsDrift ? 3 : 2);
+        var runsLeft = new AtomicInteger(hasIdleTimeout ? 2 : 1);
         onCaughtUp = () -> run.after(Duration.ZERO, () -> ask.accept(new Request.Suspend("stop " + run.nowNanos())));
         onSuspended = () -> run.after(Duration.ofMillis(200 + run.random().nextInt(3000)), () -> {
             if (runsLeft.get() == 0) {

@@ -28,7 +28,8 @@ class RoundLeaderTest {
     private void report(long answered, long nowNanos, StreamReport... streams) {
         for (int stage = 0; stage < streams.length; stage++) {
             leader.receive(
-                    0, new StageReport(stage, answered, 0, 0, StageReport.Input.BEHIND, List.of(streams[stage])));
+                    0,
+                    new StageReport(stage, answered, 0, 0, StageReport.Input.BEHIND, false, List.of(streams[stage])));
         }
         var unused = leader.step(nowNanos);
     }
@@ -83,7 +84,7 @@ class RoundLeaderTest {
     void messagesSurviveTheirWireFormat() {
         report(0, 0, StreamReport.activeAt(50), silent(10));
         var report = new StageReport(
-                1, 2, 3, 4, StageReport.Input.PAUSED, List.of(new StreamReport(5, 6, 7, 8, 9, true), silent(1)));
+                1, 2, 3, 4, StageReport.Input.PAUSED, false, List.of(new StreamReport(5, 6, 7, 8, 9, true), silent(1)));
 
         assertThat(Round.read(LongBuffer.wrap(leader.round().toArray()))).isEqualTo(leader.round());
         assertThat(StageReport.read(LongBuffer.wrap(report.toArray()))).isEqualTo(report);
