@@ -36,6 +36,9 @@ final class TimeParticipant {
     /** The interval at which a busy worker reports. One that runs out of work reports at once. */
     private static final long REPORT_NANOS = 5_000_000;
 
+    /** The interval while no round has been needed, which is usual for fixed partitions. Each report wakes the leader. */
+    private static final long RELAXED_REPORT_NANOS = 50_000_000;
+
     /** The version at a worker that is joining, and has seen no commit yet. */
     private static final long JOINING = -1;
 
@@ -81,6 +84,8 @@ final class TimeParticipant {
     private long version = JOINING;
     private int leader;
     private long nextReportNanos = Long.MIN_VALUE;
+    private boolean isReportPutOff;
+    private boolean hasSeenRound;
     private boolean hasCaughtUp;
 
     TimeParticipant(int workerId, long generation, List<TimeGroup> groups, Stages stages, FrameOutput output) {
@@ -165,10 +170,11 @@ final class TimeParticipant {
     /**
      * Applies the rounds that have arrived, reports what has changed, and takes the leader's steps.
      *
+     * @param hasWorked whether the worker has done anything in this step
      * @param isBusy whether the worker is going to be stepped again at once
      * @return whether there is more to do immediately
      */
-    boolean advance(long nowNanos, boolean isBusy) {
+    boolean advance(long nowNanos, boolean hasWorked, boolean isBusy) {
         if (anySource(SourceStage::isPaused)) {
             return false; // no window may fire after the snapshot that suspends the job
         }
@@ -179,8 +185,9 @@ final class TimeParticipant {
         if (!takesPart()) {
             return hasNews;
         }
-        if (!isBusy || hasNews || nowNanos >= nextReportNanos) {
-            nextReportNanos = nowNanos + REPORT_NANOS;
+        isReportPutOff = !hasNews && nowNanos < nextReportNanos && (hasSeenRound ? isBusy : hasWorked);
+        if (!isReportPutOff) {
+            nextReportNanos = nowNanos + (hasSeenRound ? REPORT_NANOS : RELAXED_REPORT_NANOS);
             members.forEach(member -> report(member, nowNanos));
         }
         for (int group = 0; group < leaders.size(); group++) {
@@ -205,6 +212,7 @@ final class TimeParticipant {
     }
 
     private void apply(Frame.TimeRound frame) {
+        hasSeenRound = true;
         if (frame.version() > version) {
             earlyRounds.merge(frame.group(), frame, TimeParticipant::later);
         }
@@ -263,8 +271,11 @@ final class TimeParticipant {
     long wakeAt() {
         long earliest = Long.MAX_VALUE;
         if (takesPart() && !anySource(SourceStage::isPaused)) {
-            for (var member : members) {
-                earliest = Math.min(earliest, member.rounds.wakeAt());
+            earliest = isReportPutOff ? nextReportNanos : earliest;
+            if (!isReportPutOff) {
+                for (var member : members) {
+                    earliest = Math.min(earliest, member.rounds.wakeAt());
+                }
             }
             for (var rounds : leaders) {
                 earliest = Math.min(earliest, rounds.wakeAt());

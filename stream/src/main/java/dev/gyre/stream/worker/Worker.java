@@ -216,7 +216,8 @@ public final class Worker {
         }
         steps++;
         boolean isBusy = hasMore;
-        madeProgress |= NonInlinedCall.get(() -> time.advance(nowNanos, isBusy));
+        boolean hasWorked = madeProgress;
+        madeProgress |= NonInlinedCall.get(() -> time.advance(nowNanos, hasWorked, isBusy));
         boolean flushes = !hasMore || isLate || steps % STEPS_PER_FLUSH == 0;
         NonInlinedCall.run(() -> stages.endStep(flushes));
         madeProgress |= snapshots.advance(hasMore, isLate ? STEP_NANOS : 0, clock);
