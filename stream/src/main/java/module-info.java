@@ -60,6 +60,8 @@ module dev.gyre.stream {
             com.fasterxml.jackson.databind;
     opens dev.gyre.stream.stage to
             com.fasterxml.jackson.databind;
+    opens dev.gyre.stream.time to
+            com.fasterxml.jackson.databind;
     opens dev.gyre.stream.transport to
             com.fasterxml.jackson.databind;
     opens dev.gyre.stream.checkpoint to

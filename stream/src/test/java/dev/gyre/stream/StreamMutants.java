@@ -97,10 +97,10 @@ final class StreamMutants {
             2000,
             List.of(new Mutant(
                     3,
-                    "an input that has ended still counts for the watermark",
-                    "exchange/InputChannel",
-                    "&& !isJoining && !isAtEnd();",
-                    "&& !isJoining;")));
+                    "the final watermark passes an idle input",
+                    "exchange/Intake",
+                    "if (least < Long.MAX_VALUE) {",
+                    "if (true) {")));
 
     /** Bugs detected at a single intake, when a slow channel delivers the messages of a rescale late. */
     static final MutantList INTAKE_RESCALES = MutantList.of(

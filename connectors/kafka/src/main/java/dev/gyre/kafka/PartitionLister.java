@@ -3,6 +3,7 @@ package dev.gyre.kafka;
 import dev.gyre.core.Problem;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Refresh;
+import dev.gyre.stream.connector.BackgroundThread;
 import dev.gyre.stream.connector.RefreshRequests;
 import java.time.Duration;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -28,9 +30,17 @@ final class PartitionLister {
     /** The time after which a listing that event time waits for is requested again. */
     private static final Duration RETRY = Duration.ofSeconds(1);
 
+    /** How long the refresher keeps its client after the last request. A source is never closed, so nothing else ends it. */
+    private static final Duration LINGER = Duration.ofSeconds(5);
+
     private final SourceSettings settings;
 
     private final RefreshRequests refreshes = new RefreshRequests();
+
+    /** The thread that serves the refreshes where no partition is read, as in Flink's job manager. */
+    private @Nullable BackgroundThread refresher;
+
+    private boolean isRefresherWanted;
     private @Nullable List<String> known;
     private @Nullable CompletableFuture<List<TopicPartition>> pending;
     private volatile List<Problem> warnings = List.of();
@@ -100,13 +110,10 @@ final class PartitionLister {
     private synchronized CompletableFuture<List<TopicPartition>> listing() {
         if (pending == null) {
             boolean isFirst = known == null;
-            long served = refreshes.latest();
             pending = CompletableFuture.supplyAsync(
                     () -> {
                         try (var brokers = new Brokers(settings.properties())) {
-                            var partitions = list(brokers, isFirst);
-                            listed(partitions, served);
-                            return partitions;
+                            return list(brokers, isFirst);
                         }
                     },
                     task -> Thread.ofPlatform()
@@ -129,31 +136,52 @@ final class PartitionLister {
             if (!refresh.isDone() && System.nanoTime() - dueNanos.get() >= 0) {
                 dueNanos.set(System.nanoTime() + RETRY.toNanos());
                 if (!delegate.getAsBoolean()) {
-                    listAgain();
+                    wakeRefresher();
                 }
             }
             return refresh.isDone();
         };
     }
 
-    private synchronized void listAgain() {
-        if (pending != null && pending.isDone() && known != null) {
-            var unused = partitions(); // keeps the result, or warns of the failure
+    private synchronized void wakeRefresher() {
+        isRefresherWanted = true;
+        if (refresher == null || refresher.hasFailed()) {
+            refresher = BackgroundThread.start("gyre-kafka-lister", this::refreshWhileWanted);
         }
-        var unused = listing();
+        refresher.wake();
     }
 
-    /** Lists the partitions on the calling thread for the requests so far. */
+    private void refreshWhileWanted(BackgroundThread self) throws InterruptedException {
+        try (var brokers = new Brokers(settings.properties())) {
+            for (self.pause(LINGER); takeWanted(); self.pause(LINGER)) {
+                long beganNanos = System.nanoTime();
+                refreshWith(brokers);
+                PartitionMonitor.restAfter(beganNanos);
+            }
+        }
+        self.close();
+    }
+
+    /** Returns whether the refresher has been woken since the last call. If not, it counts as ended. */
+    private synchronized boolean takeWanted() {
+        boolean isWanted = isRefresherWanted;
+        isRefresherWanted = false;
+        refresher = isWanted ? refresher : null;
+        return isWanted;
+    }
+
+    /** Lists the partitions on the calling thread for the requests so far. The job then need not wait for an earlier listing. */
     void refreshWith(Brokers brokers) {
         long served = refreshes.latest();
-        listed(list(brokers, false), served);
-    }
-
-    /** The job gets this result at once, and need not wait for a listing that began earlier. */
-    private synchronized void listed(List<TopicPartition> partitions, long served) {
-        if (refreshes.isPending()) {
-            pending = CompletableFuture.completedFuture(partitions);
+        try {
+            var partitions = list(brokers, false);
+            synchronized (this) {
+                pending = CompletableFuture.completedFuture(partitions);
+            }
             refreshes.complete(served);
+        } catch (KafkaException e) {
+            warnings = List.of(OperatorProblem.PARTITION_LISTING_FAILED.problem(
+                    "event time waits for a listing, because " + failure(e).getMessage()));
         }
     }
 

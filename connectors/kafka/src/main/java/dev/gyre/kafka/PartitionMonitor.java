@@ -91,8 +91,8 @@ final class PartitionMonitor implements BackgroundThread.Task {
         try (var brokers = new Brokers(settings.properties())) {
             long checkedNanos = System.nanoTime();
             while (!self.isClosed()) {
-                boolean isCheck =
-                        isCheckWanted.getAndSet(false) || System.nanoTime() - checkedNanos >= INTERVAL.toNanos();
+                long beganNanos = System.nanoTime();
+                boolean isCheck = isCheckWanted.getAndSet(false) || beganNanos - checkedNanos >= INTERVAL.toNanos();
                 try {
                     if (isListingWanted.getAndSet(false)) {
                         lister.refreshWith(brokers);
@@ -115,13 +115,19 @@ final class PartitionMonitor implements BackgroundThread.Task {
                 if (isCheck) {
                     checkedNanos = System.nanoTime();
                 } else {
-                    Thread.sleep(REFRESH_PAUSE);
+                    restAfter(beganNanos);
                 }
                 self.pause(INTERVAL.minusNanos(System.nanoTime() - checkedNanos));
             }
         } catch (KafkaException e) {
             throw KafkaErrors.of(settings.topics() + " cannot be read", settings.properties(), e);
         }
+    }
+
+    /** Waits after a request for event time as long as that has taken, within bounds. A pattern may match thousands of topics. */
+    static void restAfter(long beganNanos) throws InterruptedException {
+        Thread.sleep(Duration.ofNanos(
+                Math.clamp(System.nanoTime() - beganNanos, REFRESH_PAUSE.toNanos(), INTERVAL.toNanos())));
     }
 
     private void check(Brokers brokers, List<PartitionFeed> open) {

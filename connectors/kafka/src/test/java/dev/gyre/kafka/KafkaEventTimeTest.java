@@ -10,6 +10,7 @@ import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.testing.SourceKit;
 import dev.gyre.testsupport.Slow;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
@@ -96,6 +97,21 @@ class KafkaEventTimeTest {
 
             awaitCounted(4);
             assertThat(running.failure()).isEmpty();
+        }
+    }
+
+    @Test
+    void sourceThatReadsNoPartitionInThisProcessListsOnDemand() {
+        var source = topic.source();
+        assertThat(source.partitions()).hasSize(PARTITIONS);
+        for (int count : List.of(PARTITIONS + 1, PARTITIONS + 2)) {
+            TestTopic.ask(admin -> admin.createPartitions(Map.of(topic.name(), NewPartitions.increaseTo(count)))
+                    .all());
+            topic.write(count - 1, "0"); // the broker now knows the partition
+
+            Eventually.holds(source.refreshPartitions().orElseThrow()::isDone);
+
+            assertThat(source.partitions()).hasSize(count);
         }
     }
 

@@ -242,12 +242,13 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
 
     /**
      * Updates the watermark by which the current partition's records are judged. After a restart, the operators downstream may be
-     * ahead of this one. A host does not tell how far, but all partitions of a growing source have been judged by one frontier.
+     * ahead of this one. Another partition's stored value would not do: its worker may have passed the barrier later, and
+     * have followed a frontier that rests on records which are now read again.
      */
     private void raiseLateThrough() {
         if (bounds.keepsLate()) {
-            long restored = partitionSet == PartitionSet.GROWING ? restoredThrough : NO_TIME;
-            current.lateThrough = Math.max(lateThrough(current), Math.max(restored, next.highestDownstream()));
+
+            current.lateThrough = Math.max(lateThrough(current), next.highestDownstream());
         }
     }
 
