@@ -186,6 +186,11 @@ class KafkaSourceTest {
         }
 
         var group = source(topic).group(topic.name()).from(Start.committed(Start.earliest()));
+        // This waits until the broker has a coordinator, which the commit at the close below does not.
+        assertThat(TestTopic.<Map<?, ?>>ask(admin -> admin.listConsumerGroupOffsets(topic.name())
+                        .partitionsToOffsetAndMetadata()
+                        .thenApply(offsets -> offsets)))
+                .isEmpty();
         try (var partition = group.open(name, Optional.of(2L))) {
             partition.committed(3L);
         }

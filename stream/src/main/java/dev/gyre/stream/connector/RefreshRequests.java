@@ -4,18 +4,13 @@ import dev.gyre.stream.api.Refresh;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The {@link Refresh}es that a background thread serves. An answer counts only for the requests that preceded its question:
+ * The {@link Refresh}es that a background thread serves. {@code refreshStatus} returns the result of {@link #add}. An answer
+ * counts only for the requests that preceded its question, so the thread notes those first:
  *
  * <pre>{@code
- * public Optional<Refresh> refreshStatus() {      // on the worker's thread
- *     var refresh = requests.add();
- *     thread.wake();
- *     return Optional.of(refresh);
- * }
- *
- * long served = requests.latest();                // on the background thread
- * endOffset = journal.end(shard);
- * requests.complete(served);
+ * long served = refreshes.latest();
+ * fetchStatus = journal.read(shard, fetched, room).map(this::add).orElse(ReadStatus.GONE);
+ * refreshes.complete(served);
  * }</pre>
  *
  * <p>This class is thread-safe.

@@ -16,12 +16,14 @@ import java.util.stream.Stream;
  * The input of a {@link JobKit} that grows, pauses and gains partitions while the job runs.
  *
  * <pre>{@code
- * var clicks = ScriptedSource.<Click>empty()
- *         .append("web1", List.of(first, second))
- *         .pause(Duration.ofSeconds(10))      // longer than the job's idle timeout
- *         .append("web2", List.of(third))     // a new partition
- *         .append("web1", List.of(fourth));
- * JobKit.<Long>of(output -> clicksPerMinute(clicks, output)).assertExactlyOnce();
+ * var seconds = ScriptedSource.<Long>empty()
+ *         .append("a", List.of(1L))
+ *         .append("b", List.of(2L))
+ *         .pause(SILENCE)
+ *         .append("c", List.of(11L))
+ *         .append("b", List.of(12L))
+ *         .append("a", List.of(13L, 25L))
+ *         .pause(SILENCE);
  * }</pre>
  *
  * <p>The script runs in virtual time, from the moment at which the job first lists the source. It does not wait for the job,
