@@ -166,7 +166,7 @@ final class RoundExchange {
         }
     }
 
-    /** Tells the leader that this subtask of {@code stage} answers no further round. This method blocks. */
+    /** Reports to the leader that this subtask of {@code stage} answers no further round. This method blocks. */
     void end(int stage) throws IOException {
         var unused = send(StageReport.ended(leading.group, stage));
     }

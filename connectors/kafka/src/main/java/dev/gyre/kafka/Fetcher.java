@@ -39,7 +39,7 @@ final class Fetcher {
         return refresh;
     }
 
-    /** Has the monitor serve the lister's requests, and returns false if it has ended. */
+    /** Asks the monitor to serve the lister's requests, and returns false if it has ended. */
     boolean serveLister() {
         monitor.listSoon();
         monitorThread.wake();

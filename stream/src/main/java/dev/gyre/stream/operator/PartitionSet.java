@@ -1,6 +1,6 @@
 package dev.gyre.stream.operator;
 
-/** What a worker knows about the partitions of a source. */
+/** The completeness of a worker's view of a source's partitions. */
 public enum PartitionSet {
     /** Some are not listed or not assigned yet, so the watermark stands still. */
     UNKNOWN,

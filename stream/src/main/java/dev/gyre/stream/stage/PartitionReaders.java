@@ -221,7 +221,7 @@ public final class PartitionReaders {
         return hadMore;
     }
 
-    /** Has the selected partitions confirm that they have caught up, and returns how many have yet to do so. */
+    /** Asks the selected partitions to confirm that they have caught up, and returns how many have yet to do so. */
     int confirm(Confirmation.Demand demand, Predicate<String> isSelected, long nowNanos) {
         int missing = 0;
         for (var reader : open) {

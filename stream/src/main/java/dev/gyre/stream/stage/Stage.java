@@ -45,7 +45,7 @@ public abstract sealed class Stage permits SourceStage, ExchangeStage {
         return plan;
     }
 
-    /** Has the end of the step send the output that the chain has got from outside of this stage. */
+    /** Requests a flush at the end of the step, for output that a round has caused. */
     public final void flushSoon() {
         hasUnflushed = true;
     }

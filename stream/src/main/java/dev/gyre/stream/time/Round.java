@@ -12,7 +12,7 @@ import java.util.stream.LongStream;
  * @param frontiers the frontier of each of the group's streams
  */
 public record Round(long number, Question question, List<Frontier> frontiers) {
-    /** What the round asks of the workers. */
+    /** The question that a round asks the workers. */
     public enum Question {
         /** Nothing, because it has ended. */
         NONE,
@@ -20,7 +20,7 @@ public record Round(long number, Question question, List<Frontier> frontiers) {
         UNCHANGED,
         /** Whether the silent partitions have anything that has not been read, and whether there are new ones. */
         CAUGHT_UP,
-        /** The same for all partitions that are not paused, because the job is about to stop. */
+        /** Like {@link #CAUGHT_UP}, but for all partitions that are not paused, because the job is about to stop. */
         ALL_CAUGHT_UP;
 
         /** Returns whether the external systems are asked. */

@@ -75,7 +75,7 @@ public final class RoundLeader {
         hasNews = true;
     }
 
-    /** Has the workers read what their sources have from now on, after which {@link #input} says so. Later calls do nothing. */
+    /** Begins to confirm that the present input has been read; see {@link #input}. Later calls do nothing. */
     public void catchUp() {
         hasNews |= !isCatchUpWanted;
         isCatchUpWanted = true;
