@@ -14,7 +14,7 @@
   <description>Jobs as dataflows of Apache Flink.</description>
 
   <properties>
-    <test.jit>${test.jit.short}</test.jit>
+    <test.jit>${test.jit.short} --enable-native-access=ALL-UNNAMED</test.jit>
   </properties>
 
   <dependencies>
@@ -30,6 +30,19 @@
     <dependency>
       <groupId>dev.gyre</groupId>
       <artifactId>gyre-rocksdb</artifactId>
+      <scope>test</scope>
+      <!-- Flink's build of RocksDB has the same class names, and a cluster loads those first. -->
+      <exclusions>
+        <exclusion>
+          <groupId>org.rocksdb</groupId>
+          <artifactId>rocksdbjni</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.flink</groupId>
+      <artifactId>flink-statebackend-rocksdb</artifactId>
+      <version>${flink.version}</version>
       <scope>test</scope>
     </dependency>
     <!-- A cluster has Flink's classes, and a job's jar must not contain them. -->
@@ -75,6 +88,29 @@
 
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <!-- The model test of gyre-stream also runs on Flink. Sharing its sources avoids publishing a jar of tests. -->
+              <compileSourceRoots>
+                <root>${project.basedir}/src/test/java</root>
+                <root>${project.basedir}/../../stream/src/test/java</root>
+              </compileSourceRoots>
+              <testIncludes>
+                <include>dev/gyre/flink/**</include>
+                <include>dev/gyre/stream/model/**</include>
+                <include>dev/gyre/stream/seeded/**</include>
+              </testIncludes>
+              <testExcludes>
+                <exclude>dev/gyre/stream/**/*Test.java</exclude>
+              </testExcludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>

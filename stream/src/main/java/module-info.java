@@ -34,6 +34,8 @@ module dev.gyre.stream {
             dev.gyre.maelstrom;
     exports dev.gyre.stream.node to
             dev.gyre.maelstrom;
+    exports dev.gyre.stream.disk to
+            dev.gyre.rocksdb;
     exports dev.gyre.stream.rows to
             dev.gyre.rocksdb;
     exports dev.gyre.stream.state to

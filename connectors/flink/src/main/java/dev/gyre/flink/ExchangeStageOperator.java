@@ -5,12 +5,12 @@ import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.hosted.HostedExchangeStage;
 import dev.gyre.stream.hosted.HostedStage;
-import dev.gyre.stream.manifest.Manifest;
+import dev.gyre.stream.hosted.HostedState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import org.apache.flink.api.common.operators.MailboxExecutor;
+import org.apache.flink.runtime.execution.Environment;
 import org.apache.flink.runtime.state.StateInitializationContext;
 import org.apache.flink.runtime.state.StateSnapshotContext;
 import org.apache.flink.streaming.api.operators.AbstractInput;
@@ -37,11 +37,12 @@ sealed class ExchangeStageOperator extends StageOperator<HostedExchangeStage>
 
     private final MailboxExecutor mailbox;
     private final WakeUps wakeUps;
-    private @Nullable KeyGroupState groups;
-    private HostedStage.@Nullable GroupStore store;
+    private final Environment task;
+    private @Nullable StageState state;
 
     ExchangeStageOperator(StreamOperatorParameters<StageMessage> parameters, JobStage stage) {
         super(parameters, stage, stage.root().inputs().size());
+        task = parameters.getContainingTask().getEnvironment();
         mailbox = parameters.getMailboxExecutor();
         wakeUps = new WakeUps(mailbox, this::wake);
         for (int i = 0; i < stage.root().inputs().size(); i++) {
@@ -50,27 +51,24 @@ sealed class ExchangeStageOperator extends StageOperator<HostedExchangeStage>
     }
 
     @Override
-    HostedExchangeStage createStage(Job job, Plan.StagePlan own, HostedStage.Site site) {
-        return new HostedExchangeStage(job.plan(), own, job.types(), site, this::send, wakeUps::now);
+    HostedExchangeStage createStage(
+            Job job, Plan.StagePlan own, HostedStage.Site site, StateInitializationContext context) throws Exception {
+        state = StageState.open(jobStage(), getKeyedStateBackend(), context.getOperatorStateStore(), task);
+        return new HostedExchangeStage(state().hosted(), own, site, this::send, wakeUps::now);
+    }
+
+    private StageState state() {
+        return Objects.requireNonNull(state, "the operator is not open");
     }
 
     @Override
-    void restore(
-            HostedExchangeStage made,
-            HostedStage.Site site,
-            Optional<Manifest> stored,
-            StateInitializationContext context)
+    void restore(HostedExchangeStage made, HostedState.Origin origin, StateInitializationContext context)
             throws Exception {
-        var state =
-                new KeyGroupState(context.getKeyedStateStore(), this::setCurrentKey, site.assignment(), site.worker());
-        groups = state;
-        var all = BroadcastMapState.around(state, jobStage(), context.getOperatorStateStore());
-        store = all;
-        made.restore(all, stored, signatures().restored(), site);
-        if (made.acceptsWatermarkOf(stored)) {
-            made.restoreWatermark(state.watermark());
+        made.restore(origin, LoadProgress.of(jobStage(), task.getTaskInfo(), "restores"));
+        if (made.acceptsWatermarkOf(origin.manifest())) {
+            made.restoreWatermark(state().groups().watermark());
         } else {
-            state.clearWatermark();
+            state().groups().clearWatermark();
         }
     }
 
@@ -153,13 +151,14 @@ sealed class ExchangeStageOperator extends StageOperator<HostedExchangeStage>
     @Override
     public void snapshotState(StateSnapshotContext context) throws Exception {
         super.snapshotState(context);
-        run(() -> signatures().update(stage().saveState(Objects.requireNonNull(store))));
-        Objects.requireNonNull(groups).setWatermark(stage().watermark());
+        run(() -> signatures().update(state().hosted().save()));
+        state().groups().setWatermark(stage().watermark());
     }
 
     @Override
     public void close() throws Exception {
         wakeUps.close();
+        state = null;
         super.close();
     }
 

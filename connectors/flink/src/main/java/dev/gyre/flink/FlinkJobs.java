@@ -34,7 +34,7 @@ import org.apache.flink.streaming.runtime.partitioner.StreamPartitioner;
  * }</pre>
  *
  * <p>Parallelism, checkpoints, the state backend, restarts and deployment are configured as for any Flink job. The
- * parallelism must be the same for all operators, and the job's state must fit into the heap of the task managers.
+ * parallelism must be the same for all operators. Keyed state is on disk if the state backend is, and otherwise on the heap.
  */
 public final class FlinkJobs {
     /**
@@ -98,7 +98,7 @@ public final class FlinkJobs {
     private void warnOfIgnoredSettings() {
         var warnings = new ArrayList<String>();
         if (job.plan().disk().isPresent()) {
-            warnings.add("stateIn has no effect on Flink, where all state is on the heap of the task managers");
+            warnings.add("stateIn has no effect on Flink, where state.backend.type decides whether state is on disk");
         }
         if (!job.plan().program().queryable().isEmpty()) {
             warnings.add("queryable has no effect on Flink, where state cannot be queried");

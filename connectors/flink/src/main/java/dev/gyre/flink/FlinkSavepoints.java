@@ -80,6 +80,6 @@ public final class FlinkSavepoints {
         return OperatorTransformation.bootstrapWith(environment.fromSequence(0, groups - 1L))
                 .setMaxParallelism(groups)
                 .keyBy(group -> keys[group.intValue()], Types.INT)
-                .transform(new KeyedStateBootstrap(stored));
+                .transform(KeyedStateBootstrap.factory(stored));
     }
 }

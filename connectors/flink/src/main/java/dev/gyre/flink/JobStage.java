@@ -2,6 +2,7 @@ package dev.gyre.flink;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.api.Source;
+import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.IntakeKind;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.StageTraits;
@@ -11,7 +12,9 @@ import dev.gyre.stream.hosted.HostedStage;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.flink.api.common.TaskInfo;
 import org.apache.flink.util.OutputTag;
 
 /**
@@ -38,6 +41,14 @@ record JobStage(PerProcessJob shared, int index) implements Serializable {
 
     Vertex root() {
         return plan().root();
+    }
+
+    /** Returns the owners of the key groups. Gyre and Flink assign them to subtasks by the same rule. */
+    Assignment assignment(TaskInfo task) {
+        return Assignment.of(
+                0,
+                job().plan().groups(),
+                IntStream.range(0, task.getNumberOfParallelSubtasks()).boxed().toList());
     }
 
     boolean isSource() {

@@ -5,52 +5,56 @@ import dev.gyre.stream.hosted.HostedStage;
 import dev.gyre.stream.operator.Operator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
-import org.apache.flink.api.common.state.KeyedStateStore;
+import java.util.stream.IntStream;
 import org.apache.flink.api.common.state.ValueState;
 import org.apache.flink.api.common.state.ValueStateDescriptor;
 import org.apache.flink.api.common.typeutils.base.LongSerializer;
 import org.apache.flink.api.common.typeutils.base.array.BytePrimitiveArraySerializer;
+import org.apache.flink.runtime.state.KeyedStateBackend;
+import org.apache.flink.runtime.state.VoidNamespace;
+import org.apache.flink.runtime.state.VoidNamespaceSerializer;
+import org.apache.flink.util.FlinkRuntimeException;
 
 /**
- * Stores a stage's key groups in Flink's keyed state, and thus in the configured state backend. Each key group is one
- * Flink key, chosen by {@link KeyGroupKeys}, and its value is the group's serialized state.
+ * The whole sections and the watermark of a stage's key groups in Flink's keyed state. Each key group is one Flink key, chosen by
+ * {@link KeyGroupKeys}.
  */
 final class KeyGroupState implements HostedStage.GroupStore {
-    private final KeyedStateStore store;
-    private final Consumer<Object> selector;
-    private final Assignment assignment;
-    private final int worker;
+    private final KeyedStateBackend<Integer> backend;
+    private final List<Integer> owned;
     private final int[] keys;
-    private final ValueState<Long> watermark;
-    private final TreeMap<String, ValueState<byte[]>> states = new TreeMap<>();
 
-    /** Creates a store that calls {@code selector} to set Flink's current key. */
-    KeyGroupState(KeyedStateStore store, Consumer<Object> selector, Assignment assignment, int worker) {
-        this.store = store;
-        this.selector = selector;
-        this.assignment = assignment;
-        this.worker = worker;
+    /** The watermark is stored with every key group, because a rescale redistributes them. */
+    private final ValueStateDescriptor<Long> watermark = new ValueStateDescriptor<>("time", LongSerializer.INSTANCE);
+
+    private final TreeMap<String, ValueStateDescriptor<byte[]>> sections = new TreeMap<>();
+
+    KeyGroupState(KeyedStateBackend<Integer> backend, Assignment assignment, int worker) {
+        this.backend = backend;
+        this.owned = IntStream.range(0, assignment.groups())
+                .filter(group -> assignment.owner(group) == worker)
+                .boxed()
+                .toList();
         this.keys = KeyGroupKeys.of(assignment.groups());
-        this.watermark = store.getState(watermarkDescriptor());
     }
 
-    /**
-     * Returns the descriptor of the watermark. It is stored with every key group, because a rescale redistributes them.
-     */
-    static ValueStateDescriptor<Long> watermarkDescriptor() {
-        return new ValueStateDescriptor<>("time", LongSerializer.INSTANCE);
-    }
-
-    static ValueStateDescriptor<byte[]> descriptor(String operator) {
-        return new ValueStateDescriptor<>("state of " + operator, BytePrimitiveArraySerializer.INSTANCE);
+    private <T> ValueState<T> select(ValueStateDescriptor<T> descriptor, int group) {
+        backend.setCurrentKeyAndKeyGroup(keys[group], group);
+        try {
+            return backend.getPartitionedState(VoidNamespace.INSTANCE, VoidNamespaceSerializer.INSTANCE, descriptor);
+        } catch (Exception e) {
+            throw new FlinkRuntimeException("Flink cannot open its keyed state \"" + descriptor.getName() + "\"", e);
+        }
     }
 
     private ValueState<byte[]> state(String operator, int group) {
-        selector.accept(keys[group]);
-        return states.computeIfAbsent(operator, first -> store.getState(descriptor(operator)));
+        var descriptor = sections.computeIfAbsent(
+                operator,
+                first -> new ValueStateDescriptor<>("state of " + operator, BytePrimitiveArraySerializer.INSTANCE));
+        return select(descriptor, group);
     }
 
     @Override
@@ -79,36 +83,23 @@ final class KeyGroupState implements HostedStage.GroupStore {
     /**
      * Returns the lowest stored watermark of this subtask's key groups, or {@link Operator#NO_TIME} if one of them has none.
      */
-    long watermark() {
+    long watermark() throws IOException {
         long least = Long.MAX_VALUE;
-        for (int group = 0; group < keys.length; group++) {
-            if (assignment.owner(group) == worker) {
-                selector.accept(keys[group]);
-                try {
-                    var known = watermark.value();
-                    least = Math.min(least, known == null ? Operator.NO_TIME : known);
-                } catch (IOException e) {
-                    throw new UncheckedIOException("Flink cannot read the stored watermark", e);
-                }
-            }
+        for (int group : owned) {
+            var known = select(watermark, group).value();
+            least = Math.min(least, known == null ? Operator.NO_TIME : known);
         }
         return least;
     }
 
     void clearWatermark() {
-        for (int group = 0; group < keys.length; group++) {
-            if (assignment.owner(group) == worker) {
-                selector.accept(keys[group]);
-                watermark.clear();
-            }
-        }
+        owned.forEach(group -> select(watermark, group).clear());
     }
 
     void setWatermark(long now) throws IOException {
-        for (int group = 0; group < keys.length && now != Operator.NO_TIME; group++) {
-            if (assignment.owner(group) == worker) {
-                selector.accept(keys[group]);
-                watermark.update(now);
+        if (now != Operator.NO_TIME) {
+            for (int group : owned) {
+                select(watermark, group).update(now);
             }
         }
     }

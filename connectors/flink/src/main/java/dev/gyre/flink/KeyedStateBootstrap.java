@@ -1,83 +1,57 @@
 package dev.gyre.flink;
 
-import dev.gyre.stream.hosted.HostedStage;
-import dev.gyre.stream.operator.Operator;
 import java.io.Serial;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.TreeMap;
-import org.apache.flink.runtime.state.FunctionInitializationContext;
-import org.apache.flink.runtime.state.FunctionSnapshotContext;
+import org.apache.flink.core.fs.Path;
+import org.apache.flink.runtime.state.StateInitializationContext;
+import org.apache.flink.state.api.SavepointWriterOperatorFactory;
 import org.apache.flink.state.api.functions.KeyedStateBootstrapFunction;
-import org.apache.flink.streaming.api.checkpoint.CheckpointedFunction;
-import org.jspecify.annotations.Nullable;
+import org.apache.flink.state.api.output.operators.KeyedStateBootstrapOperator;
+import org.apache.flink.streaming.api.operators.SimpleOperatorFactory;
 
 /**
- * Writes a stage's keyed state to a Flink savepoint, in the form that {@link ExchangeStageOperator} reads. Its input
- * records are the numbers of the key groups.
+ * The operator that writes one subtask's share of a stage to a Flink savepoint. It loads the key groups into the state backend as a
+ * running stage would, so they end up in the form that {@link ExchangeStageOperator} stores.
  */
-final class KeyedStateBootstrap extends KeyedStateBootstrapFunction<Integer, Long> implements CheckpointedFunction {
+final class KeyedStateBootstrap extends KeyedStateBootstrapOperator<Integer, Long> {
     @Serial
     private static final long serialVersionUID = 1L;
 
     private final StageWithSavepoint stored;
-    /** The serialized key groups of this subtask, by operator. */
-    private transient @Nullable TreeMap<String, TreeMap<Integer, byte[]>> groups;
 
-    private transient long watermark;
-
-    KeyedStateBootstrap(StageWithSavepoint stored) {
+    private KeyedStateBootstrap(StageWithSavepoint stored, long timestamp, Path savepoint) {
+        super(0, timestamp, savepoint, new IgnoreRecords());
         this.stored = stored;
     }
 
-    /** Reads this subtask's share of the savepoint, and writes its operator state. */
+    static SavepointWriterOperatorFactory factory(StageWithSavepoint stored) {
+        return (timestamp, savepoint) ->
+                SimpleOperatorFactory.of(new KeyedStateBootstrap(stored, timestamp, savepoint));
+    }
+
     @Override
-    public void initializeState(FunctionInitializationContext context) throws Exception {
-        var state = stored.readShare(getRuntimeContext().getTaskInfo());
-        var read = new TreeMap<String, TreeMap<Integer, byte[]>>();
+    public void initializeState(StateInitializationContext context) throws Exception {
+        super.initializeState(context);
+        var stage = stored.stage();
+        var task = getContainingTask().getEnvironment();
         var store = context.getOperatorStateStore();
-        var signatures =
-                state.copy(stored.stage().plan(), BroadcastMapState.around(new Copy(read), stored.stage(), store));
-        groups = read;
-        watermark = state.watermark(stored.stage().plan());
-
-        store.getListState(PreparedOutputCodec.descriptor()).update(stored.prepared(state));
-        new ManifestState(stored.stage(), store).update();
-        new SignatureState(stored.stage(), store).update(signatures);
+        var state = StageState.open(stage, getKeyedStateBackend(), store, task);
+        StageOperator.run(() -> {
+            var share = stored.readShare(task.getTaskInfo());
+            var signatures =
+                    share.copy(stage.plan(), state.hosted(), LoadProgress.of(stage, task.getTaskInfo(), "converts"));
+            state.groups().setWatermark(share.watermark(stage.plan()));
+            store.getListState(PreparedOutputCodec.descriptor()).update(stored.prepared(share));
+            new ManifestState(stage, store).update();
+            new SignatureState(stage, store).update(signatures);
+        });
     }
 
-    /** An initially empty store that collects key groups in a map. */
-    private record Copy(TreeMap<String, TreeMap<Integer, byte[]>> into) implements HostedStage.GroupStore {
-        @Override
-        public Optional<byte[]> get(String operator, int group) {
-            return Optional.empty();
-        }
+    /** The function of the operator, whose records only make Flink start it. */
+    private static final class IgnoreRecords extends KeyedStateBootstrapFunction<Integer, Long> {
+        @Serial
+        private static final long serialVersionUID = 1L;
 
         @Override
-        public void put(String operator, int group, byte[] state) {
-            into.computeIfAbsent(operator, first -> new TreeMap<>()).put(group, state);
-        }
-
-        @Override
-        public void remove(String operator, int group) {}
+        public void processElement(Long group, Context context) {}
     }
-
-    @Override
-    public void processElement(Long group, Context context) throws Exception {
-        for (var operator : Objects.requireNonNull(groups).entrySet()) {
-            var bytes = operator.getValue().remove(group.intValue());
-            if (bytes != null) {
-                getRuntimeContext()
-                        .getState(KeyGroupState.descriptor(operator.getKey()))
-                        .update(bytes);
-            }
-        }
-        if (watermark != Operator.NO_TIME) {
-            getRuntimeContext().getState(KeyGroupState.watermarkDescriptor()).update(watermark);
-        }
-    }
-
-    /** Does nothing, because {@link #initializeState} has written the operator state. */
-    @Override
-    public void snapshotState(FunctionSnapshotContext context) {}
 }

@@ -1,5 +1,7 @@
 package dev.gyre.flink;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.api.CompatibilityReport.Finding;
 import dev.gyre.stream.api.OperatorProblem;
@@ -10,6 +12,7 @@ import dev.gyre.stream.manifest.Declaration;
 import dev.gyre.stream.manifest.Manifest;
 import dev.gyre.stream.manifest.StoredState;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +35,7 @@ import org.apache.flink.api.common.typeutils.base.array.BytePrimitiveArraySerial
  */
 final class ManifestState {
     private static final String KEY = "job";
+    private static final String SUBMISSION_KEY = "submission";
 
     private final JobStage stage;
     private final BroadcastState<String, byte[]> manifest;
@@ -49,6 +53,7 @@ final class ManifestState {
     /** Replaces the restored description by that of the running program, which all later checkpoints then have. */
     void update() throws Exception {
         manifest.put(KEY, stage.job().plan().manifest().toBytes());
+        manifest.put(SUBMISSION_KEY, submission());
         uids.clear();
         for (var each : stage.all()) {
             var uid = each.uid();
@@ -56,6 +61,15 @@ final class ManifestState {
                 uids.put(name, uid);
             }
         }
+    }
+
+    private byte[] submission() {
+        return stage.shared().id().getBytes(UTF_8);
+    }
+
+    /** Returns whether the restored state was stored by this submission of the job, and thus by the same code. */
+    boolean isOfThisSubmission() throws Exception {
+        return Arrays.equals(manifest.get(SUBMISSION_KEY), submission());
     }
 
     /** Returns the restored manifest, or nothing if the stage is new or its state is older than stored format 9. */

@@ -59,7 +59,7 @@ final class OperatorStateBootstrap extends StateBootstrapFunction<Long> {
         }
     }
 
-    private List<byte[]> positions() throws IOException, InterruptedException {
+    private List<byte[]> positions() throws IOException {
         var source = stored.stage().root().name();
         var serializer = new PartitionSplit.Serializer(stored.stage().shared());
         var splits = new ArrayList<byte[]>();

@@ -81,6 +81,10 @@ final class PerProcessJob implements Serializable {
         return known;
     }
 
+    String id() {
+        return id;
+    }
+
     private Job find() {
         synchronized (BUILT) {
             BUILT.values().removeIf(built -> built.refersTo(null));

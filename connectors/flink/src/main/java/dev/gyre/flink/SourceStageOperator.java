@@ -5,13 +5,12 @@ import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.hosted.HostedSourceStage;
 import dev.gyre.stream.hosted.HostedStage;
-import dev.gyre.stream.manifest.Manifest;
+import dev.gyre.stream.hosted.HostedState;
 import dev.gyre.stream.stage.OperatorChain;
 import dev.gyre.stream.stage.SourceSample;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.flink.runtime.state.StateInitializationContext;
@@ -45,7 +44,8 @@ final class SourceStageOperator extends StageOperator<HostedSourceStage>
     }
 
     @Override
-    HostedSourceStage createStage(Job job, Plan.StagePlan own, HostedStage.Site site) {
+    HostedSourceStage createStage(
+            Job job, Plan.StagePlan own, HostedStage.Site site, StateInitializationContext context) {
         return new HostedSourceStage(
                 job.plan(), own, job.types(), site, this::send, SourceStageOperator::wallClockNanos);
     }
@@ -55,11 +55,7 @@ final class SourceStageOperator extends StageOperator<HostedSourceStage>
     }
 
     @Override
-    void restore(
-            HostedSourceStage made,
-            HostedStage.Site site,
-            Optional<Manifest> stored,
-            StateInitializationContext context)
+    void restore(HostedSourceStage made, HostedState.Origin origin, StateInitializationContext context)
             throws Exception {
         if (jobStage().hasArrivalTime()) {
             arrivalTime = new ArrivalTimeState(context.getOperatorStateStore());

@@ -7,18 +7,16 @@ import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.errors.ResultFinding;
-import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.hosted.HostedStage;
-import dev.gyre.stream.manifest.Manifest;
+import dev.gyre.stream.hosted.HostedState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import org.apache.flink.api.common.state.ListState;
 import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.runtime.checkpoint.CheckpointOptions;
@@ -124,7 +122,8 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     }
 
     /** Creates the stage of this subtask. */
-    abstract S createStage(Job job, Plan.StagePlan own, HostedStage.Site site);
+    abstract S createStage(Job job, Plan.StagePlan own, HostedStage.Site site, StateInitializationContext context)
+            throws Exception;
 
     /** Returns the stage of this subtask. */
     public final S stage() {
@@ -158,9 +157,7 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
         var list = context.getOperatorStateStore().getListState(PreparedOutputCodec.descriptor());
         prepared = list;
         var task = getRuntimeContext().getTaskInfo();
-        // Gyre and Flink assign the same key groups to subtasks by the same rule.
-        var workers =
-                IntStream.range(0, task.getNumberOfParallelSubtasks()).boxed().toList();
+
         latestCheckpoint = context.getRestoredCheckpointId().orElse(0);
         if (!hasLastCheckpoint) {
             run(this::refuseRepetition);
@@ -177,20 +174,24 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
                         ResultFinding.ofSink(sink, finding).check(job.plan().resultPolicy()));
         run(() -> {
             var site = new HostedStage.Site(
-                    Assignment.of(0, job.plan().groups(), workers),
+                    jobStage.assignment(task),
                     task.getIndexOfThisSubtask(),
                     generation,
                     PreparedOutputCodec.read(job.types(), list.get()),
                     environment);
             manifest.check(site.prepared().keySet(), signatures().restored());
-            var made = createStage(job, plan, site);
+            var made = createStage(job, plan, site, context);
             stage = made;
-            var place = new RoundExchange.Place(job.name(), attempt, task.getIndexOfThisSubtask(), workers.size());
+            var place = new RoundExchange.Place(
+                    job.name(), attempt, task.getIndexOfThisSubtask(), task.getNumberOfParallelSubtasks());
             rounds = made.timeGroup()
                     .map(group -> new RoundExchange(
                             jobManager, place, group, made.rounds().orElseThrow(), Thread::startVirtualThread))
                     .orElse(null);
-            restore(made, site, manifest.restored(), context);
+            restore(
+                    made,
+                    new HostedState.Origin(manifest.restored(), signatures().restored(), manifest.isOfThisSubmission()),
+                    context);
             manifest.update();
             checkResults();
             if (!hasLastCheckpoint) {
@@ -264,13 +265,8 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
         return Objects.requireNonNull(signatures);
     }
 
-    /**
-     * Restores the state that is specific to the kind of stage.
-     *
-     * @param stored the manifest in the checkpoint, if the stage has one
-     */
-    abstract void restore(S made, HostedStage.Site site, Optional<Manifest> stored, StateInitializationContext context)
-            throws Exception;
+    /** Restores the state that is specific to the kind of stage. */
+    abstract void restore(S made, HostedState.Origin origin, StateInitializationContext context) throws Exception;
 
     /** Code that calls the job's operators. */
     @FunctionalInterface

@@ -27,8 +27,9 @@
  * <p><b>Sources</b> are read by the stage, which Flink's source reader drives. The enumerator in the job manager lists and
  * assigns the partitions. The reader reports each partition's watermark and idleness to Flink, and passes its pauses on.
  *
- * <p><b>State</b> lives on the heap. At each barrier, every key group that has changed is copied into Flink's keyed
- * state as one value. Any state backend therefore works, and the cost of a checkpoint depends on what has changed.
+ * <p><b>State</b> follows Flink's state backend. With one on the heap, it is in Gyre's own tables, and at each barrier every key
+ * group that has changed is copied into Flink's keyed state as one value. With one on disk, it is in the same tables as with
+ * {@code gyre-rocksdb}, whose rows are then entries of Flink's map state; see {@code RowState} and {@code HostedState}.
  *
  * <p><b>Broadcasts</b> are sent to all subtasks like any other batches. One subtask stores the map as union state, from
  * which all restore it.

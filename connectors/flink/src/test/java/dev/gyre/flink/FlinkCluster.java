@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.stream.StreamSupport;
 import org.apache.flink.api.common.JobID;
 import org.apache.flink.api.common.JobStatus;
 import org.apache.flink.configuration.CheckpointingOptions;
@@ -46,7 +47,7 @@ final class FlinkCluster implements AutoCloseable {
     }
 
     private FlinkCluster(Configuration configuration, MiniCluster.HaServices availability) throws Exception {
-        configuration.set(TaskManagerOptions.MANAGED_MEMORY_SIZE, MemorySize.ofMebiBytes(8));
+        configuration.set(TaskManagerOptions.MANAGED_MEMORY_SIZE, MemorySize.ofMebiBytes(128));
         List.of(RestOptions.BIND_ADDRESS, JobManagerOptions.BIND_HOST, TaskManagerOptions.BIND_HOST)
                 .forEach(address -> configuration.set(address, "localhost"));
         cluster = new MiniCluster(new MiniClusterConfiguration.Builder()
@@ -120,6 +121,18 @@ final class FlinkCluster implements AutoCloseable {
     /** Waits until all tasks of the job are running. */
     void awaitRunning(JobID job) {
         until(() -> isRunning(job));
+    }
+
+    /** Waits until some task of the job has been restarted, and all are running again. */
+    void awaitRestart(JobID job) {
+        until(() -> StreamSupport.stream(
+                        cluster.getExecutionGraph(job)
+                                .join()
+                                .getAllExecutionVertices()
+                                .spliterator(),
+                        false)
+                .anyMatch(task -> task.getCurrentExecutionAttempt().getAttemptNumber() > 0));
+        awaitRunning(job);
     }
 
     private boolean isRunning(JobID job) {

@@ -4,7 +4,8 @@ import static dev.gyre.stream.rows.RowsReference.RANGE_BYTES;
 
 import dev.gyre.core.StorageException;
 import dev.gyre.core.log.SafeLogger;
-import dev.gyre.stream.rows.RowCursor;
+import dev.gyre.stream.disk.RowStore;
+import dev.gyre.stream.state.KeyLoader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -12,11 +13,11 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.FlushOptions;
@@ -33,10 +34,10 @@ import org.slf4j.Logger;
  * One RocksDB instance in a directory of its own. This is the only class that calls RocksDB. It is thread-safe, but
  * must not be closed during a call, except one through {@link #ifOpen}.
  *
- * <p>The key of each row begins with the number of a {@linkplain #newRange range}. After any failure all calls fail, so
+ * <p>After any failure all calls fail, so
  * that state which has lost a write cannot reach a snapshot.
  */
-final class Database implements AutoCloseable, RowCursor.Source {
+final class Database implements AutoCloseable, RowStore {
     private static final Logger log = SafeLogger.of(Database.class);
 
     /** A batch is written early at this size, since it is a copy outside of every budget. */
@@ -121,8 +122,8 @@ final class Database implements AutoCloseable, RowCursor.Source {
         return directory.path().resolve("checkpoint-" + newRange());
     }
 
-    /** Returns the number of a range that has no rows. */
-    long newRange() {
+    @Override
+    public long newRange() {
         return lastRange.incrementAndGet();
     }
 
@@ -130,13 +131,8 @@ final class Database implements AutoCloseable, RowCursor.Source {
         return lastRange.get();
     }
 
-    /** Returns the range of a row's key. */
-    static long rangeOf(byte[] key) {
-        return ByteBuffer.wrap(key).getLong();
-    }
-
-    /** Returns the value of a row, or null if there is none. */
-    byte @Nullable [] get(byte[] key) {
+    @Override
+    public byte @Nullable [] get(byte[] key) {
         check();
         try {
             return rocks.get(memory.readOptions, key);
@@ -155,6 +151,11 @@ final class Database implements AutoCloseable, RowCursor.Source {
         }
     }
 
+    @Override
+    public Optional<KeyLoader> newKeyLoader() {
+        return Optional.of(new ParallelLoader(this));
+    }
+
     ReaderPool readers() {
         return memory.readers;
     }
@@ -164,14 +165,14 @@ final class Database implements AutoCloseable, RowCursor.Source {
         undo = range;
     }
 
-    /** Writes that take effect together, at the latest in {@link #commit}. */
-    final class Batch implements AutoCloseable {
+    /** Writes that take effect together. */
+    private final class Writes implements Batch {
         private @Nullable WriteBatch writes;
         private long bytes;
         private long totalBytes;
 
-        /** Sets the value of a row, or deletes the row if {@code value} is null. */
-        void set(byte[] key, byte @Nullable [] value) {
+        @Override
+        public void set(byte[] key, byte @Nullable [] value) {
             var active = undo;
             if (active != null) {
                 active.beforeWrite(key, this::add);
@@ -198,8 +199,8 @@ final class Database implements AutoCloseable, RowCursor.Source {
             bytes += key.length + (value == null ? 0 : value.length);
         }
 
-        /** Writes what has been set, and returns the size of all that this batch has written. */
-        long commit() {
+        @Override
+        public long commit() {
             check();
             try {
                 if (writes != null) {
@@ -244,16 +245,23 @@ final class Database implements AutoCloseable, RowCursor.Source {
         }
     }
 
-    Batch newBatch() {
-        return new Batch();
+    @Override
+    public Batch newBatch() {
+        return new Writes();
     }
 
-    /** Visits the key and the value of each row of a range, in the order of the keys. It does not see later writes. */
-    void scan(long range, BiConsumer<byte[], byte[]> visitor) {
-        scan(range, new byte[0], (key, value) -> {
-            visitor.accept(key, value);
-            return true;
-        });
+    /** Begins a pass in the order of the keys. No call of it sees the writes of its own visitor. */
+    @Override
+    public Scan scan(long range) {
+        return new Scan() {
+            private byte @Nullable [] position = {};
+
+            @Override
+            public boolean next(BiPredicate<byte[], byte[]> visitor) {
+                position = scan(range, Objects.requireNonNull(position), visitor);
+                return position != null;
+            }
+        };
     }
 
     /**
@@ -262,7 +270,7 @@ final class Database implements AutoCloseable, RowCursor.Source {
      * @param from a key without its range; empty for the first row
      * @return the position of the next row, or null if there is none
      */
-    byte @Nullable [] scan(long range, byte[] from, BiPredicate<byte[], byte[]> visitor) {
+    private byte @Nullable [] scan(long range, byte[] from, BiPredicate<byte[], byte[]> visitor) {
         check();
         try (var end = new Slice(firstKey(range + 1));
                 var options = new ReadOptions().setIterateUpperBound(end).setFillCache(false);
@@ -282,33 +290,9 @@ final class Database implements AutoCloseable, RowCursor.Source {
     }
 
     @Override
-    public RowCursor open(long range, OptionalLong expected) {
-        return new RangeCursor(this, range, expected);
-    }
-
-    /**
-     * Moves the rows of a range, of which there are about {@code rows}, to a new one in another database, and returns
-     * that.
-     */
-    long move(long range, long rows, Database target) {
-        long moved = target.newRange();
-        if (rows > 0) {
-            try (var batch = target.newBatch()) {
-                scan(
-                        range,
-                        (key, value) ->
-                                batch.set(ByteBuffer.wrap(key).putLong(moved).array(), value));
-                batch.commit();
-            }
-            delete(range, rows);
-        }
-        return moved;
-    }
-
-    /** Deletes all rows of a range that is not used any more, of which there are about {@code rows}. */
-    void delete(long range, long rows) {
+    public void delete(long range, long rows) {
         var active = undo;
-        if (active != null && active.defersDeletion(range)) {
+        if (rows == 0 || (active != null && active.defersDeletion(range))) {
             return;
         }
         if (rows >= RANGE_DELETION_ROWS) {

@@ -1,6 +1,9 @@
 package dev.gyre.rocksdb;
 
 import dev.gyre.stream.codec.ValueWriter;
+import dev.gyre.stream.disk.DiskRows;
+import dev.gyre.stream.disk.RowCache;
+import dev.gyre.stream.disk.RowsSnapshot;
 import dev.gyre.stream.rows.DatabaseImage;
 import dev.gyre.stream.rows.DatabaseImage.StoredFile;
 import dev.gyre.stream.rows.Outlines;
@@ -14,7 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** A checkpoint of a worker's database. Only {@link #take} and {@link #deleteFiles} may be called on other threads. */
-final class DiskCheckpoint implements DiskState.Checkpoint {
+final class DiskCheckpoint implements DiskState.Checkpoint, RowsSnapshot {
     private final Database database;
     private final int imageId;
     private final UndoRange undo;
@@ -35,17 +38,17 @@ final class DiskCheckpoint implements DiskState.Checkpoint {
         this.directory = database.newPath();
     }
 
-    /** Brings all rows of a key group into the database. */
+    @Override
     @SuppressWarnings("ReferenceEquality") // databases are compared by identity
-    void include(RowCache group) {
-        if (group.database() != database) {
-            sources.add(group.database());
+    public void include(RowCache group) {
+        if (group.database() instanceof Database source && source != database) {
+            sources.add(source);
             writtenBytes += group.moveTo(database);
         }
     }
 
-    /** Writes a reference to a table of an {@linkplain #include included} group, which has just been written back. */
-    void refer(DiskRows<?> rows, long writtenBack, ValueWriter out) {
+    @Override
+    public void refer(DiskRows<?> rows, long writtenBack, ValueWriter out) {
         writtenBytes += writtenBack;
         var reference = rows.reference(imageId, outlines);
         undo.freeze(reference.range());

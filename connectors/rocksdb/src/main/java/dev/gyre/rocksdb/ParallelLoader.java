@@ -1,5 +1,6 @@
 package dev.gyre.rocksdb;
 
+import dev.gyre.stream.disk.DiskRows;
 import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.state.KeyLoader;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ final class ParallelLoader implements KeyLoader {
 
     @Override
     public void add(GroupState group, Object key) {
-        if (group instanceof DiskRows<?> rows && rows.cache.database().equals(database)) {
+        if (group instanceof DiskRows<?> rows && rows.cache().database().equals(database)) {
             var rowKey = rows.reserve(key);
             if (rowKey != null) {
                 reads.add(new Read(rows, key, rowKey));
@@ -69,7 +70,7 @@ final class ParallelLoader implements KeyLoader {
         }
         database.readers().tryEach(calls, 1, this::fetch);
         for (var read : reads) {
-            read.rows.cache.clearReservations();
+            read.rows.cache().clearReservations();
             if (read.hasSucceeded) { // otherwise the record repeats the read
                 read.rows.install(read.key, read.rowKey, read.value);
             }

@@ -1,9 +1,8 @@
 package dev.gyre.rocksdb;
 
 import dev.gyre.core.StorageException;
+import dev.gyre.stream.disk.RestoredRows;
 import dev.gyre.stream.rows.DatabaseImage;
-import dev.gyre.stream.rows.Preamble;
-import dev.gyre.stream.rows.RowsReference;
 import dev.gyre.stream.state.DiskState;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,12 +12,9 @@ import java.util.TreeSet;
 final class RestoredImage {
     final Database database;
 
-    final DiskState.Trust trust;
-
-    final RowRewriter rewriter;
+    final RestoredRows rows;
 
     private final DatabaseImage image;
-    private final TreeSet<Long> claimed = new TreeSet<>();
 
     /** Opens the files in a directory, which has the image's large ones. */
     RestoredImage(
@@ -37,10 +33,9 @@ final class RestoredImage {
                     StorageException.Kind.FAILED, "state cannot be kept in " + directory.path() + ": " + e, e);
         }
         this.image = image;
-        this.trust = trust;
 
         this.database = new Database(directory, memory, image.lastRange(), onDamage);
-        this.rewriter = new RowRewriter(database, image.outlines());
+        this.rows = new RestoredRows(database, image.outlines(), trust);
     }
 
     /** Takes back the writes that followed the barrier. */
@@ -50,18 +45,9 @@ final class RestoredImage {
         }
     }
 
-    Preamble preambleOf(RowsReference reference) {
-        return image.outlines().preambleOf(reference);
-    }
-
-    /** Keeps the rows of a reference. */
-    void claim(RowsReference reference) {
-        claimed.add(reference.range());
-        claimed.add(reference.pageRange());
-    }
-
-    /** Deletes all other rows of the image: those of other workers and of dropped operators, and the undo range. */
+    /** Deletes the rows that no table has claimed: those of other workers and of dropped operators, and the undo range. */
     void deleteUnclaimed() {
+        var claimed = new TreeSet<>(rows.claimed());
         claimed.add(image.lastRange() + 1);
         long from = 0;
         for (long range : claimed) {

@@ -2,6 +2,9 @@ package dev.gyre.rocksdb;
 
 import dev.gyre.core.StorageException;
 import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.disk.CacheBudget;
+import dev.gyre.stream.disk.DiskBackend;
+import dev.gyre.stream.disk.RestoredRows;
 import dev.gyre.stream.rows.DatabaseImage;
 import dev.gyre.stream.rows.RowCursor;
 import dev.gyre.stream.state.DiskState;
@@ -148,6 +151,9 @@ final class SharedDatabases implements DiskState {
         private final Cleaner.Cleanable release;
         private final Map<Integer, RestoredImage> restored = new ConcurrentHashMap<>();
 
+        /** The rows of those images, as the backend sees them. */
+        private final Map<Integer, RestoredRows> restoredRows = new ConcurrentHashMap<>();
+
         Use(Holdings held) {
             this.held = held;
             this.release = CLEANER.register(this, held);
@@ -190,6 +196,7 @@ final class SharedDatabases implements DiskState {
                     held.database = opened.database;
                 }
                 restored.put(image.id(), opened);
+                restoredRows.put(image.id(), opened.rows);
                 return opened.database.equals(held.database);
             }
         }
@@ -201,8 +208,8 @@ final class SharedDatabases implements DiskState {
 
         @Override
         public long rewriteSome() {
-            return restored.values().stream()
-                    .mapToLong(image -> image.rewriter.step())
+            return restoredRows.values().stream()
+                    .mapToLong(RestoredRows::rewriteSome)
                     .sum();
         }
 
@@ -216,6 +223,7 @@ final class SharedDatabases implements DiskState {
                 }
             }
             restored.clear();
+            restoredRows.clear();
         }
 
         private Database database() {
@@ -229,7 +237,7 @@ final class SharedDatabases implements DiskState {
 
         @Override
         public StateBackend backend() {
-            return new DiskBackend(database(), held.generation.budget, types, restored);
+            return new DiskBackend(database(), held.generation.budget, types, restoredRows);
         }
 
         @Override

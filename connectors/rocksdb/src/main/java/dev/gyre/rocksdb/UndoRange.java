@@ -2,6 +2,7 @@ package dev.gyre.rocksdb;
 
 import static dev.gyre.stream.rows.RowsReference.RANGE_BYTES;
 
+import dev.gyre.stream.disk.RowStore;
 import dev.gyre.stream.rows.DatabaseImage;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ final class UndoRange {
 
     /** Adds the present value of a row to the batch that overwrites it, unless an earlier value has been kept. */
     void beforeWrite(byte[] key, BiConsumer<byte[], byte[]> batch) {
-        if (!isEnded && frozen.contains(Database.rangeOf(key))) {
+        if (!isEnded && frozen.contains(RowStore.rangeOf(key))) {
             var undoKey = ByteBuffer.allocate(RANGE_BYTES + key.length)
                     .putLong(range)
                     .put(key)

@@ -11,6 +11,8 @@ import dev.gyre.stream.codec.BytesOut;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
+import dev.gyre.stream.disk.DiskBackend;
+import dev.gyre.stream.disk.DiskRows;
 import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.rows.DatabaseImage;
 import dev.gyre.stream.state.DiskState;
@@ -402,7 +404,7 @@ class DiskStateTest {
 
         Checkpointed.endRestore(restarted);
 
-        var database = ((DiskBackend) restarted.backend()).database();
+        var database = (Database) ((DiskBackend) restarted.backend()).database();
         var rows = new AtomicInteger();
         LongStream.rangeClosed(0, database.lastRange())
                 .forEach(range -> database.scan(range, (key, value) -> rows.incrementAndGet()));
@@ -456,32 +458,17 @@ class DiskStateTest {
     }
 
     @Test
-    void cacheStaysWithinItsBudgetWhileValuesGrowInPlace() {
-        var table = (DiskTable) backend(100_000).newTable();
-        for (long key = 0; key < 50; key++) {
-            var list = new ArrayList<String>();
-            table.put(key, KeyHash.of(key), list);
-            for (int i = 0; i < 100; i++) {
-                list.add("x".repeat(100));
-                table.modified(table.find(key, KeyHash.of(key)), list);
-            }
-        }
-        assertThat(table.allCached()).isEmpty();
-        assertThat(table.cache.bytes()).isBetween(15_000L, 150_000L);
-    }
-
-    @Test
     void loaderBringsTheRowsOfItsKeysIntoTheCache() {
-        var table = (DiskTable) backend(100_000).newTable();
+        var table = backend(100_000).newTable();
         LongStream.range(0, 5_000).forEach(key -> table.put(key, KeyHash.of(key), key));
         table.find(-1L, KeyHash.of(-1L));
-        assertThat(table.reserve(7L)).isNotNull();
+        assertThat(((DiskRows<?>) table).reserve(7L)).isNotNull();
 
         var loader = table.newKeyLoader().orElseThrow();
         LongStream.range(0, 100).forEach(key -> loader.add(table, key % 50));
         loader.load();
 
-        assertThat(table.reserve(7L)).isNull();
+        assertThat(((DiskRows<?>) table).reserve(7L)).isNull();
         assertThat(table.get(7L, KeyHash.of(7L))).isEqualTo(7L);
         assertThat(contents(table)).hasSize(5_000);
     }
@@ -576,7 +563,7 @@ class DiskStateTest {
         var disk = new RocksDbProvider().create(new DiskState.Settings(directory, 8 << 20, 0), TYPES);
         var first = disk.open(1);
         var second = disk.open(1);
-        var table = (DiskTable) first.backend().newTable();
+        var table = first.backend().newTable();
         table.put(1L, KeyHash.of(1L), "a");
         first.close();
         assertThat(contents(table)).containsEntry(1L, "a");

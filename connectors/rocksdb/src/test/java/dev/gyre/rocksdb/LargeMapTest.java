@@ -9,11 +9,13 @@ import dev.gyre.stream.api.StateSpec;
 import dev.gyre.stream.codec.BytesIn;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueReader;
+import dev.gyre.stream.disk.DiskRows;
 import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.process.BuiltInFunction;
 import dev.gyre.stream.process.FunctionCalls;
 import dev.gyre.stream.process.ProcessDefinition;
+import dev.gyre.stream.rows.Outlines;
 import dev.gyre.stream.state.HeapBackend;
 import dev.gyre.stream.state.OrderedStore;
 import dev.gyre.stream.state.StateBackend;
@@ -126,7 +128,9 @@ class LargeMapTest {
                 assertThat(select(store, 1).size(0)).isEqualTo(model.size());
             }
             store.clear(0);
-            assertThat(((DiskStore) store).pageRange()).as("no page is left").isZero();
+            assertThat(((DiskRows<?>) store).reference(0, new Outlines()).pageRange())
+                    .as("no page is left")
+                    .isZero();
             disks.close();
         });
     }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.Outcome;
 import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.disk.DiskBackend;
+import dev.gyre.stream.disk.DiskRows;
 import dev.gyre.stream.rows.ImageReader;
 import dev.gyre.stream.rows.KeySpans;
 import dev.gyre.stream.rows.Outlines;
@@ -71,8 +73,8 @@ class SelectedRowsTest {
     }
 
     private void check(DiskState.Lease lease, int keys, Random random) {
-        var database = ((DiskBackend) lease.backend()).database();
-        var table = (DiskTable) lease.backend().newTable();
+        var database = (Database) ((DiskBackend) lease.backend()).database();
+        var table = (DiskRows<?>) lease.backend().newTable();
         long range = table.reference(0, new Outlines()).range();
         var model = new TreeMap<Long, ByteBuffer>();
         for (int files = 2 + random.nextInt(6); files > 0; files--) {

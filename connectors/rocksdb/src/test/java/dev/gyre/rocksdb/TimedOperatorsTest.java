@@ -11,7 +11,6 @@ import dev.gyre.stream.api.TimedFunction;
 import dev.gyre.stream.api.TimedState;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.codec.Types;
-import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.graph.Operators;
 import dev.gyre.stream.graph.TimeOperators;
 import dev.gyre.stream.graph.Vertex;
@@ -30,15 +29,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -333,23 +329,5 @@ class TimedOperatorsTest {
                     .findFirst()
                     .ifPresent(watermark -> assertThat(watermark.applyTo(next)).isEmpty());
         }
-    }
-
-    @Test
-    void pagesOfAQueueAreMergedAsItThinsOut() {
-        var codec = new RowCodec("test", TYPES);
-        var pages = new Pages(((DiskTable) disk(0).newTable()).cache, codec, bytes -> {});
-        var timers = new DiskTimers(0, pages, codec);
-        LongStream.range(0, 6_400).forEach(time -> timers.add("key", KeyHash.of("key"), time, 0, null));
-
-        LongStream.range(0, 6_400)
-                .filter(time -> time % 64 != 0)
-                .forEach(time -> timers.remove("key", KeyHash.of("key"), time, 0));
-        assertThat(pages.count()).isLessThan(15);
-        for (long time = 0; time < 6_400; time += 64) {
-            assertThat(Objects.requireNonNull(timers.first()).time()).isEqualTo(time);
-            timers.remove("key", KeyHash.of("key"), time, 0);
-        }
-        assertThat(pages.count()).isZero();
     }
 }

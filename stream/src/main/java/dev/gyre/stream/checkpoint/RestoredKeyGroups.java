@@ -62,6 +62,7 @@ final class RestoredKeyGroups {
     private boolean isFromEarlierRun;
     private boolean rekeysAll;
     private LongSupplier rewriter = () -> 0;
+    private Consumer<Section> beforeGroup = section -> {};
     private long loadedBytes;
     private boolean awaitsStore;
     private Optional<RuntimeException> readFailure = Optional.empty();
@@ -89,6 +90,11 @@ final class RestoredKeyGroups {
     /** Sets the {@linkplain dev.gyre.stream.state.DiskState.Lease#rewriteSome work} that follows the reading of an outline. */
     void rewriteWith(LongSupplier step) {
         rewriter = step;
+    }
+
+    /** Sets an action that precedes each creation of a group's state. */
+    void beforeGroup(Consumer<Section> action) {
+        beforeGroup = action;
     }
 
     long loadedBytes() {
@@ -299,6 +305,7 @@ final class RestoredKeyGroups {
                 }
                 return 0;
             }
+            beforeGroup.accept(new Section(name, group));
             if (mode != Mode.LOAD || !stored.has(group)) {
                 operator.open(group);
                 return 0;
@@ -336,6 +343,7 @@ final class RestoredKeyGroups {
 
         /** Begins to pass the portions of a group to an action that does not keep them. */
         private long visit(int group, Consumer<GroupState> action) {
+            beforeGroup.accept(new Section(name, group));
             var chain = stored.peek(group);
             Consumer<GroupState> use = state -> {
                 operator.observeStored(state);

@@ -12,6 +12,7 @@ import dev.gyre.stream.graph.Broadcasts;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.operator.Operator;
+import dev.gyre.stream.rows.GroupPortions;
 import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.snapshot.SectionRef;
 import dev.gyre.stream.snapshot.SnapshotStore;
@@ -28,6 +29,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * What one worker has read from a snapshot: the state of its own key groups, and everything that belongs to no key,
@@ -98,6 +101,32 @@ public final class RestoredState {
             var own = positions.computeIfAbsent(section.operator(), absent -> new TreeMap<>());
             ((Map<?, ?>) value).forEach((partition, position) -> own.put((String) partition, position));
         }
+    }
+
+    /**
+     * Adds a key group from a storage whose reads block. It is read when its turn comes.
+     *
+     * @param portions returns the rows, if the section is only an outline and the operator cannot continue with them where they are
+     */
+    public void addLater(Section keyGroup, Supplier<byte[]> section, Optional<Supplier<GroupPortions>> portions) {
+        keyGroups.addLater(
+                keyGroup,
+                StoredGroups.READ_AHEAD_BYTES, // so that no other is read meanwhile
+                onRead -> onRead.accept(List.of(section.get())),
+                portions.map(rows -> outline -> StoredGroups.fetchers(
+                        rows.get(),
+                        (read, onRead) -> onRead.accept(List.of(read.outcome().orThrow())))));
+    }
+
+    /**
+     * Connects the loading with a backend on disk.
+     *
+     * @param beforeGroup is called before the state of a key group is created
+     * @param rewriter does some of the work that follows the reading of an outline, and returns 0 if there is none
+     */
+    public void loadWith(Consumer<Section> beforeGroup, LongSupplier rewriter) {
+        keyGroups.beforeGroup(beforeGroup);
+        keyGroups.rewriteWith(rewriter);
     }
 
     RestoredKeyGroups keyGroups() {

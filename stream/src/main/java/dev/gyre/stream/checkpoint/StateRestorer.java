@@ -36,9 +36,6 @@ public final class StateRestorer {
     /** The files of a part are fetched if the worker needs one in this many of their bytes. Fewer are read from the store. */
     private static final int MAX_BYTES_PER_NEEDED = 8;
 
-    /** The most rows of a key group that are read at a time: worth a request, and decoded within tens of milliseconds. */
-    private static final int PORTION_BYTES = 512 << 10;
-
     private final Plan plan;
     private final SnapshotStore store;
     private final int workerId;
@@ -224,7 +221,9 @@ public final class StateRestorer {
         var first = chain.getFirst();
         boolean isOpen = opened.contains(part);
         boolean hasPortions = part.isOutline(first)
-                && (isOpen ? !restored.keyGroups().keepsKeys(first.section()) : part.lengthOf(first) > PORTION_BYTES);
+                && (isOpen
+                        ? !restored.keyGroups().keepsKeys(first.section())
+                        : part.lengthOf(first) > StoredGroups.PORTION_BYTES);
         boolean leavesRows = isOpen || hasPortions;
         restored.keyGroups()
                 .addLater(
@@ -248,17 +247,7 @@ public final class StateRestorer {
                 opened.contains(part)
                         ? databaseFiles.orElseThrow().rowsOf(part.image().orElseThrow())
                         : part.rows());
-        return new Iterator<>() {
-            @Override
-            public boolean hasNext() {
-                return portions.hasMore();
-            }
-
-            @Override
-            public StoredGroups.Fetcher next() {
-                return onRead -> deliver(List.of(portions.next(PORTION_BYTES)), onRead);
-            }
-        };
+        return StoredGroups.fetchers(portions, (read, onRead) -> deliver(List.of(read), onRead));
     }
 
     private void deliver(List<Promise<byte[]>> reads, Consumer<List<byte[]>> onRead) {

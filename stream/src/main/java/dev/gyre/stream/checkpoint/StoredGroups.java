@@ -1,10 +1,13 @@
 package dev.gyre.stream.checkpoint;
 
+import dev.gyre.core.Promise;
+import dev.gyre.stream.rows.GroupPortions;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,10 +18,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoredGroups {
     /** The bytes that are fetched ahead of their use: enough to keep a store busy, and little even for a small heap. */
-    private static final long READ_AHEAD_BYTES = 4 << 20;
+    static final long READ_AHEAD_BYTES = 4 << 20;
 
     /** The most groups that are fetched ahead, which bounds the concurrent reads. */
     private static final int READ_AHEAD_GROUPS = 64;
+
+    /** The most rows of a key group that are read at a time: worth a request, and decoded within tens of milliseconds. */
+    static final int PORTION_BYTES = 512 << 10;
 
     private final TreeMap<Integer, Chain> chains = new TreeMap<>();
 
@@ -33,6 +39,22 @@ final class StoredGroups {
     interface Expander {
         /** Returns a fetcher for each portion. Each must have delivered before the iterator is used again. */
         Iterator<Fetcher> portions(byte[] outline);
+    }
+
+    /** Returns a fetcher for each portion of a group, which passes a read and its receiver to {@code delivery}. */
+    static Iterator<Fetcher> fetchers(
+            GroupPortions portions, BiConsumer<Promise<byte[]>, Consumer<List<byte[]>>> delivery) {
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return portions.hasMore();
+            }
+
+            @Override
+            public Fetcher next() {
+                return onRead -> delivery.accept(portions.next(PORTION_BYTES), onRead);
+            }
+        };
     }
 
     private static final class Chain {

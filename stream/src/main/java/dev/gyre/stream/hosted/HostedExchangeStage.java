@@ -1,7 +1,8 @@
 package dev.gyre.stream.hosted;
 
 import dev.gyre.core.InvariantViolation;
-import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.exchange.Intake;
 import dev.gyre.stream.exchange.IntakeKind;
 import dev.gyre.stream.exchange.Item;
@@ -32,16 +33,18 @@ public final class HostedExchangeStage extends HostedStage {
     private final ExchangeStage stage;
     private final List<Integer> senders;
     private final Optional<RoundMember> rounds;
+    private final HostedState state;
+    private Optional<RestoredState> restored = Optional.empty();
 
     /**
-     * Creates the operators of {@code plan}, which is a stage of {@code whole}, and opens its sinks.
+     * Creates the operators of {@code plan}, which keep their state in {@code state}, and opens its sinks.
      *
      * @param wakeUp is run on any thread when a call of {@code mapAsync} has been answered, and must have {@link #step}
      *     called
      */
-    public HostedExchangeStage(
-            Plan whole, Plan.StagePlan plan, Types types, Site site, Sender sender, Runnable wakeUp) {
-        super(whole, plan, types, site, StageTraits.isLookup(plan.root()) ? onlyTo(site.worker(), sender) : sender);
+    public HostedExchangeStage(HostedState state, Plan.StagePlan plan, Site site, Sender sender, Runnable wakeUp) {
+        super(state.plan(), plan, site, StageTraits.isLookup(plan.root()) ? onlyTo(site.worker(), sender) : sender);
+        this.state = state;
         senders = plan.kind() == IntakeKind.LOCAL || StageTraits.followsLookup(plan.root())
                 ? List.of(site.worker())
                 : site.assignment().workers();
@@ -55,6 +58,17 @@ public final class HostedExchangeStage extends HostedStage {
     @Override
     public Optional<RoundMember> rounds() {
         return rounds;
+    }
+
+    /**
+     * Restores the keyed state. Call this before the first record, even if nothing is stored. The state is checked as if another version
+     * of the program had written it.
+     *
+     * @throws PermanentFailure if some state is of another kind or type than its operator's, would have to move to other key
+     *     groups, which this instance cannot read, or does not fit the heap
+     */
+    public void restore(HostedState.Origin origin, HostedState.Progress progress) throws InterruptedException {
+        restored = Optional.of(state.restore(plan(), chain().keyedOperators(), origin, progress));
     }
 
     private static Sender onlyTo(int own, Sender sender) {
@@ -171,9 +185,13 @@ public final class HostedExchangeStage extends HostedStage {
      */
     public boolean step(LongSupplier clock) {
         try {
-            return stage.processNext(clock);
+            boolean isBusy = stage.processNext(clock);
+            state.checkHeap();
+            return isBusy;
         } catch (RuntimeException e) {
-            throw explain(e);
+            throw state.explain(restored.map(loaded -> loaded.explain(e)).orElse(e));
+        } catch (OutOfMemoryError e) {
+            throw state.explain(e);
         }
     }
 }

@@ -1,64 +1,84 @@
 package dev.gyre.stream.hosted;
 
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
 import dev.gyre.stream.checkpoint.RestoredState;
+import dev.gyre.stream.checkpoint.SavepointFolder;
 import dev.gyre.stream.checkpoint.SnapshotOrigin;
 import dev.gyre.stream.checkpoint.StateRestorer;
 import dev.gyre.stream.codec.Types;
-import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.operator.Operator;
-import dev.gyre.stream.snapshot.SnapshotStore;
 import dev.gyre.stream.stage.OperatorChain;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.function.Consumer;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 
 /**
  * A Gyre snapshot, read so that another engine can continue the job from it. Each of several readers gets its own key
  * groups, and all state that belongs to no key.
  */
-public record HostedSnapshot(Plan plan, Types types, Share share, RestoredState restored) {
-    /**
-     * One reader's share of a snapshot.
-     *
-     * @param assignment distributes the key groups over the readers
-     */
-    public record Share(CommittedSnapshot snapshot, Assignment assignment, int reader) {}
+public final class HostedSnapshot {
+    private final Plan plan;
+
+    /** The reads that the store has been asked for. They run on the reader's thread, once it has nothing else to do. */
+    private final ArrayDeque<Runnable> reads = new ArrayDeque<>();
+
+    private final RestoredState restored;
 
     /**
-     * Starts reading. Exactly one of the callbacks is called, on the store's thread.
+     * Reads the state that belongs to no key. The key groups are left in the folder until they are {@linkplain #copy copied}.
      *
-     * @param store contains the snapshot's objects
-     * @param onFailed receives the reason if the snapshot is unreadable or does not fit the job
+     * @param assignment distributes the key groups over the readers
+     * @throws RuntimeException if the savepoint is unreadable or does not fit the job
      */
-    public static void read(
-            Plan plan,
-            Types types,
-            SnapshotStore store,
-            Share share,
-            Consumer<HostedSnapshot> onDone,
-            Consumer<RuntimeException> onFailed) {
-        var started =
-                new Decision.GenerationStarted(1, share.assignment, List.of(), List.of(), Optional.of(share.snapshot));
-        new StateRestorer(plan, types, store, share.reader, started, SnapshotOrigin.FOREIGN)
-                .run(restored -> onDone.accept(new HostedSnapshot(plan, types, share, restored)), onFailed);
+    public HostedSnapshot(Plan plan, Types types, SavepointFolder folder, Assignment assignment, int reader) {
+        this.plan = plan;
+        var snapshot = folder.open(plan.groups()).snapshot();
+        var started = new Decision.GenerationStarted(1, assignment, List.of(), List.of(), Optional.of(snapshot));
+        var restorer =
+                new StateRestorer(plan, types, folder.store(this::readLater), reader, started, SnapshotOrigin.FOREIGN);
+        restorer.readGroupsOnDemand(() -> {});
+        var outcome = new ArrayList<Supplier<RestoredState>>();
+        restorer.run(
+                state -> outcome.add(() -> state),
+                failure -> outcome.add(() -> {
+                    throw failure;
+                }));
+        while (outcome.isEmpty()) {
+            readNext();
+        }
+        restored = outcome.getFirst().get();
+    }
+
+    private Promise<byte[]> readLater(Callable<byte[]> work) {
+        var read = new Promise<byte[]>();
+        reads.add(() -> read.complete(Outcome.attempt(work)));
+        return read;
+    }
+
+    private void readNext() {
+        reads.remove().run();
     }
 
     /**
-     * Copies this reader's key groups of a stage, in the format of {@link HostedStage}. Call this once per
-     * stage.
+     * Copies this reader's key groups of a stage into the storage of a host. Call this once per stage. If both the snapshot and
+     * {@code target} have the state on disk, only a portion of it is in memory at a time.
      *
-     * @return the types of the state, as {@link HostedStage#saveState} returns them
+     * @return the types of the state, as {@link HostedState#save} returns them
      */
-    public Map<String, byte[]> copy(Plan.StagePlan stage, HostedStage.GroupStore store) {
-        var operators =
-                OperatorChain.Factory.forInspection(plan).create(stage.root()).keyedOperators();
-        restored.open(operators, share.assignment, share.reader);
-        return new KeyGroupSaver(types).save(operators, store);
+    public Map<String, byte[]> copy(Plan.StagePlan stage, HostedState target, HostedState.Progress progress)
+            throws InterruptedException {
+        var chain = OperatorChain.Factory.forInspection(target.plan()).create(stage.root());
+        target.load(restored, chain.keyedOperators(), this::readNext, progress);
+        return target.save();
     }
 
     /** Returns the watermark of a stage, or {@link Operator#NO_TIME} if the snapshot has none. */

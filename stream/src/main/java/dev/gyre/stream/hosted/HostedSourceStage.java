@@ -57,7 +57,7 @@ public final class HostedSourceStage extends HostedStage {
      */
     public HostedSourceStage(
             Plan whole, Plan.StagePlan plan, Types types, Site site, Sender sender, LongSupplier wallClock) {
-        super(whole, plan, types, site, sender);
+        super(whole, plan, site, sender);
         this.head = chain().heads().getFirst();
         this.output = chain().sourceOutput(plan);
         this.stampers = chain().stampers();

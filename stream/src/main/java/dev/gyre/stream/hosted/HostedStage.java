@@ -3,7 +3,6 @@ package dev.gyre.stream.hosted;
 import dev.gyre.core.Problem;
 import dev.gyre.core.ResultPolicy;
 import dev.gyre.stream.api.PendingOutput;
-import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.checkpoint.RestoredState;
@@ -12,14 +11,12 @@ import dev.gyre.stream.errors.ResultFinding;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Records;
-import dev.gyre.stream.graph.Broadcasts;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.TimeGroups;
 import dev.gyre.stream.manifest.Manifest;
 import dev.gyre.stream.operator.ExchangeOutlet;
 import dev.gyre.stream.operator.ItemTransport;
 import dev.gyre.stream.operator.KeyedStateOperator;
-import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.stage.OperatorChain;
 import dev.gyre.stream.stage.OperatorNotice;
 import dev.gyre.stream.stage.RoundMember;
@@ -30,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -39,7 +35,7 @@ import java.util.TreeMap;
  * transports items between stages, aligns barriers and stores state. The operators are Gyre's own, so the results are
  * the same.
  *
- * <p>When a barrier arrives, the host calls {@link #passBarrier}, {@link #prepare} and {@link #saveState}, in this
+ * <p>When a barrier arrives, the host calls {@link #passBarrier}, {@link #prepare} and {@link HostedState#save}, in this
  * order, and then waits for {@link #haveSinksCommitted}. It calls {@link #committed} when the snapshot is complete. A
  * hosted stage never runs out of credit, because the host applies its own backpressure.
  *
@@ -53,11 +49,9 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
     private static final int CREDIT = 1 << 28;
 
     private final Plan.StagePlan plan;
-    private final Manifest manifest;
-    private final Set<String> dropped;
-    private final RestoredState restored;
+
     private final OperatorChain chain;
-    private final KeyGroupSaver saver;
+
     private final Outlets outlets;
     private final Optional<TimeGroup> timeGroup;
 
@@ -73,7 +67,7 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
     }
 
     /**
-     * The host's storage for the serialized state of key groups. An instance is restored from its own key groups, with one
+     * The host's storage for the whole sections of key groups. An instance is restored from its own key groups, with one
      * exception: each instance must get a copy of the {@link #BROADCAST_GROUP} of a broadcast.
      */
     public interface GroupStore {
@@ -103,12 +97,9 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
             SortedMap<String, List<Object>> prepared,
             SinkEnvironment environment) {}
 
-    HostedStage(Plan whole, Plan.StagePlan plan, Types types, Site site, Sender sender) {
+    HostedStage(Plan whole, Plan.StagePlan plan, Site site, Sender sender) {
         this.plan = plan;
-        this.manifest = whole.manifest();
-        this.dropped = whole.dropped();
-        this.restored = new RestoredState(types);
-        restored.readBroadcastsOf(whole);
+
         this.timeGroup = TimeGroups.of(whole).stream()
                 .filter(group -> group.stages().contains(plan.index())
                         && !group.streams().isEmpty())
@@ -124,7 +115,7 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
                         new Sink.Context(site.worker, site.generation, site.prepared.getOrDefault(name, List.of())),
                         site.environment.withName(name).withOnError(onError)));
         this.chain = maker.create(plan.root());
-        this.saver = new KeyGroupSaver(types);
+
         chain.outlets().forEach(outlets::add);
     }
 
@@ -192,73 +183,20 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
     }
 
     /**
-     * Restores the key groups that {@link #saveState} wrote, and removes those of operators whose state the job drops.
-     * Call this before the first record. The state is checked as if another version of the program had written it.
-     *
-     * @param stored the manifest of the program that wrote the state, if it has left one. Unless it equals this
-     *     program's, the next {@link #saveState} writes all key groups, so that they match the manifest stored with them
-     * @param signatures by operator, what {@link #saveState} returned at all instances of this stage
-     * @throws PermanentFailure if some state is of another kind or type than its operator's, or would have to move to
-     *     other key groups, which this instance cannot read
-     */
-    public final void restore(
-            GroupStore store, Optional<Manifest> stored, Map<String, List<byte[]>> signatures, Site site) {
-        restored.markFromEarlierRun();
-        add(signatures, restored);
-        for (int group = 0; group < site.assignment.groups(); group++) {
-            if (site.assignment.owner(group) == site.worker) {
-                for (var name : dropped) {
-                    store.remove(name, group);
-                }
-                for (var operator : chain.keyedOperators()) {
-                    var section = new Section(operator.name(), group);
-                    store.get(operator.name(), group).ifPresent(state -> {
-                        restored.add(section, state, true);
-                        saver.found(operator.name(), section.group(), state.length);
-                    });
-                }
-            }
-        }
-        if (Broadcasts.modeOf(plan.root()).isPresent() && site.assignment.owner(BROADCAST_GROUP) != site.worker) {
-            takeBroadcast(store, plan.root().name());
-        }
-        restored.open(chain.keyedOperators(), site.assignment, site.worker);
-        if (stored.filter(manifest::equals).isPresent()) {
-            chain.keyedOperators().forEach(saver::markUnchanged);
-        }
-    }
-
-    /** Reads the map of a broadcast at an instance that does not store it. */
-    private void takeBroadcast(GroupStore store, String name) {
-        store.get(name, BROADCAST_GROUP).ifPresent(map -> restored.add(new Section(name, BROADCAST_GROUP), map, true));
-        store.remove(name, BROADCAST_GROUP);
-    }
-
-    /**
      * Returns a copy of a stored manifest that lists the types of the stored keys and state. The declarations of only
      * those types are compared with the program.
      *
-     * @param signatures as for {@link #restore}
+     * @param signatures as in {@link HostedState.Origin}
      */
     public static Manifest withTypes(Manifest stored, Map<String, List<byte[]>> signatures, Types types) {
         var restored = new RestoredState(types);
-        add(signatures, restored);
+        HostedState.addSignatures(signatures, restored);
         var typed = stored;
         for (var operator : signatures.keySet()) {
             var signature = restored.signature(operator);
             typed = typed.withTypes(operator, signature.describeKeys(), signature.describeStates());
         }
         return typed;
-    }
-
-    private static void add(Map<String, List<byte[]>> signatures, RestoredState restored) {
-        signatures.forEach((operator, all) ->
-                all.forEach(signature -> restored.add(new Section(operator, Section.NO_GROUP), signature, true)));
-    }
-
-    /** Returns a clearer exception if restored state of another type has caused {@code failure}; otherwise itself. */
-    final RuntimeException explain(RuntimeException failure) {
-        return restored.explain(failure);
     }
 
     /**
@@ -340,17 +278,7 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
         return prepared;
     }
 
-    /**
-     * Writes the key groups that have changed since the previous call.
-     *
-     * @return by operator, the serialized types of its keys and state, which the host must store too
-     * @throws PermanentFailure if some state has a type that the job has not registered
-     */
-    public final Map<String, byte[]> saveState(GroupStore store) {
-        return saver.save(chain.keyedOperators(), store);
-    }
-
-    /** Has the sinks commit the output that they prepared for {@code snapshot} and for earlier ones. */
+    /** Makes the sinks commit the output that they prepared for {@code snapshot} and for earlier ones. */
     public final void committed(long snapshot) {
         chain.sinks().forEach(sink -> sink.writer().committed(snapshot));
     }

@@ -1,55 +1,66 @@
 package dev.gyre.stream.hosted;
 
+import dev.gyre.core.InvariantViolation;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.codec.BytesOut;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueWriter;
+import dev.gyre.stream.disk.DiskRows;
+import dev.gyre.stream.disk.RowCache;
+import dev.gyre.stream.disk.RowsSnapshot;
 import dev.gyre.stream.operator.KeyedStateOperator;
+import dev.gyre.stream.rows.OutlinedSection;
+import dev.gyre.stream.rows.Outlines;
+import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.state.GroupSnapshotOutput;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * A writer of key groups to an {@link HostedStage.GroupStore}, which skips the groups that have not changed.
- */
+/** A writer of key groups to the storage of a host, which skips the groups that have not changed. */
 final class KeyGroupSaver {
-    /** By operator and key group, the size in bytes of the state in the store. */
-    private final TreeMap<String, SortedMap<Integer, Integer>> stored = new TreeMap<>();
+    /** By operator and key group, the sections in the storage. */
+    private final TreeMap<String, SortedMap<Integer, Stored>> stored = new TreeMap<>();
 
     private final Types types;
-    private final BytesOut bytes = new BytesOut();
-    private final ValueWriter values;
+    private final HostedStage.GroupStore sections;
+    private final Map<Integer, GroupRows> rows;
 
-    KeyGroupSaver(Types types) {
+    /** A section in the storage. An outline is stored with its rows, and a whole section apart from them. */
+    private record Stored(int bytes, boolean isOutline) {}
+
+    KeyGroupSaver(Types types, HostedStage.GroupStore sections, Map<Integer, GroupRows> rows) {
         this.types = types;
-        this.values = new ValueWriter(types, bytes, "a snapshot");
+        this.sections = sections;
+        this.rows = rows;
     }
 
-    private SortedMap<Integer, Integer> stored(String operator) {
+    private SortedMap<Integer, Stored> stored(String operator) {
         return stored.computeIfAbsent(operator, absent -> new TreeMap<>());
     }
 
-    /** Records that the store already has {@code length} bytes for a key group. */
-    void found(String operator, int group, int length) {
-        stored(operator).put(group, length);
+    /** Records that the storage already has a whole section of {@code bytes} for a key group. */
+    void found(Section section, int bytes) {
+        stored(section.operator()).put(section.group(), new Stored(bytes, false));
     }
 
     /** Marks the operator's {@linkplain #found restored} key groups as unchanged. */
     void markUnchanged(KeyedStateOperator<?> operator) {
-        stored(operator.name()).forEach((group, bytes) -> operator.markStored(group, bytes, bytes));
+        stored(operator.name()).forEach((group, section) -> operator.markStored(group, section.bytes, section.bytes));
     }
 
     /**
      * Writes the operators' changed key groups, and removes those that have become empty.
      *
+     * @param afterGroup is run after each key group
      * @return by operator, the serialized signature of the types that it has stored, if there are any
      */
-    Map<String, byte[]> save(List<KeyedStateOperator<?>> operators, HostedStage.GroupStore store) {
+    Map<String, byte[]> save(List<KeyedStateOperator<?>> operators, Runnable afterGroup) {
         var signatures = new TreeMap<String, byte[]>();
         for (var operator : operators) {
-            save(operator, store);
+            save(operator, afterGroup);
             var signature = operator.types(types);
             if (!signature.isEmpty()) {
                 signatures.put(operator.name(), types.toBytes(signature.toMap(), "the types of an operator"));
@@ -58,14 +69,12 @@ final class KeyGroupSaver {
         return signatures;
     }
 
-    private void save(KeyedStateOperator<?> operator, HostedStage.GroupStore store) {
-        var before = stored(operator.name());
-        var saving = new Saving(store, before);
+    private void save(KeyedStateOperator<?> operator, Runnable afterGroup) {
+        var saving = new Saving(operator.name());
         operator.beginSnapshot(saving);
         try {
-            boolean hasMore = true;
-            while (hasMore) {
-                hasMore = operator.writeGroups(1);
+            while (operator.writeGroups(1)) {
+                afterGroup.run();
             }
         } catch (IllegalArgumentException e) {
             throw new PermanentFailure(
@@ -73,48 +82,87 @@ final class KeyGroupSaver {
         } finally {
             operator.endSnapshot();
         }
-        stored.put(operator.name(), saving.after);
-        before.keySet().removeAll(saving.after.keySet());
-        before.keySet().forEach(empty -> store.remove(operator.name(), empty));
+        saving.finish();
     }
 
-    private final class Saving implements GroupSnapshotOutput {
-        private final HostedStage.GroupStore store;
-        private final SortedMap<Integer, Integer> before;
-        /** The key groups that the store has after this save, with their sizes. */
-        private final TreeMap<Integer, Integer> after = new TreeMap<>();
+    private GroupRows rowsOf(int group) {
+        return Objects.requireNonNull(rows.get(group));
+    }
 
-        private String operator = "";
+    /** The saving of one operator. */
+    private final class Saving implements GroupSnapshotOutput, RowsSnapshot {
+        private final String operator;
+        private final SortedMap<Integer, Stored> before;
+        private final TreeMap<Integer, Stored> after = new TreeMap<>();
+        private final BytesOut bytes = new BytesOut();
+        private final ValueWriter values = new ValueWriter(types, bytes, "a snapshot");
+
         private int group;
+        private Outlines outlines = new Outlines();
 
-        Saving(HostedStage.GroupStore store, SortedMap<Integer, Integer> before) {
-            this.store = store;
-            this.before = before;
+        Saving(String operator) {
+            this.operator = operator;
+            this.before = stored(operator);
+            values.setContext(this);
         }
 
         @Override
         public boolean reuse(String of, int unchanged) {
-            var length = before.get(unchanged);
-            if (length != null) {
-                after.put(unchanged, length);
+            var section = before.get(unchanged);
+            if (section != null) {
+                after.put(unchanged, section);
             }
-            return length != null;
+            return section != null;
         }
 
         @Override
         public ValueWriter begin(String of, int changed) {
-            operator = of;
             group = changed;
+            outlines = new Outlines();
             bytes.clear();
             values.restart(bytes);
             return values;
         }
 
         @Override
+        public void include(RowCache tables) {
+            if (!tables.database().equals(rowsOf(group))) { // a rescale would leave the rows behind
+                throw new InvariantViolation(
+                        "key group " + group + " of \"" + operator + "\" has a table in the rows of another group");
+            }
+        }
+
+        @Override
+        public void refer(DiskRows<?> table, long writtenBack, ValueWriter out) {
+            outlines.add(table.reference(HostedBackend.IMAGE, outlines), table.storedBytes(), out);
+        }
+
+        @Override
         public int end() {
-            store.put(operator, group, bytes.toBytes());
-            after.put(group, bytes.size());
+            boolean isOutline = outlines.endSection(0, 0).isPresent();
+            if (isOutline) {
+                rowsOf(group).putOutline(operator, new OutlinedSection(bytes.toBytes(), outlines));
+            } else {
+                sections.put(operator, group, bytes.toBytes());
+            }
+            after.put(group, new Stored(bytes.size(), isOutline));
             return bytes.size();
+        }
+
+        /** Removes the sections that have been neither kept nor overwritten. */
+        void finish() {
+            before.forEach((former, section) -> {
+                var successor = after.get(former);
+                if (successor != null && successor.isOutline == section.isOutline) {
+                    return;
+                }
+                if (section.isOutline) {
+                    rowsOf(former).removeOutline(operator);
+                } else {
+                    sections.remove(operator, former);
+                }
+            });
+            stored.put(operator, after);
         }
     }
 }

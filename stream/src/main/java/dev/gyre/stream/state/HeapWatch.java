@@ -58,8 +58,17 @@ public final class HeapWatch {
         this(types, HeapGauge.PROCESS, Runtime.getRuntime().maxMemory(), isStateOnDisk);
     }
 
+    /** Creates a guard for the heap of another engine's process, whose failures end with {@code advice}. */
+    public HeapWatch(Types types, String advice) {
+        this(types, HeapGauge.PROCESS, Runtime.getRuntime().maxMemory(), advice);
+    }
+
     HeapWatch(Types types, HeapGauge gauge, long heapBytes, boolean isStateOnDisk) {
-        this.advice = isStateOnDisk ? ADVICE_ON_DISK : ADVICE_ON_HEAP;
+        this(types, gauge, heapBytes, isStateOnDisk ? ADVICE_ON_DISK : ADVICE_ON_HEAP);
+    }
+
+    private HeapWatch(Types types, HeapGauge gauge, long heapBytes, String advice) {
+        this.advice = advice;
         this.types = types;
         this.gauge = gauge;
         this.heapBytes = heapBytes;
@@ -90,6 +99,21 @@ public final class HeapWatch {
             return failure;
         }
         return blame(states, failure).<RuntimeException>map(known -> known).orElse(failure);
+    }
+
+    /** Returns a permanent failure if {@code error} is a lack of heap and the worker has much state. */
+    public Optional<PermanentFailure> explain(OutOfMemoryError error, List<? extends SizedState> states) {
+        return isLackOfHeap(error) ? blame(states, error) : Optional.empty();
+    }
+
+    /** Returns a permanent failure if {@code error} is a lack of heap, which has arisen while an operator's state was loaded. */
+    public Optional<PermanentFailure> explain(OutOfMemoryError error, String operator) {
+        return isLackOfHeap(error)
+                ? Optional.of(new PermanentFailure(
+                        operator,
+                        "cannot load its state into a heap of " + (heapBytes >> 20) + " MB. " + advice,
+                        error))
+                : Optional.empty();
     }
 
     /** The JVM throws the same error for threads, direct buffers and metaspace, so only the message tells them apart. */

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.stream.api.Change;
 import dev.gyre.stream.api.Keyed;
 import dev.gyre.stream.operator.NoticeSource.Notice;
-import dev.gyre.stream.seeded.SeededRun;
 import dev.gyre.stream.seeded.SeededRun.Timed;
+import dev.gyre.stream.stage.OperatorNotice;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,13 +14,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** The comparison of a finished run with the expected output of each node. */
 final class Comparison {
     private static final Pattern NODE_NAME = Pattern.compile("\\bn\\d+");
 
-    private final SeededRun run;
+    private final Function<String, List<Timed<Object>>> output;
     private final Set<Feature> features;
 
     /** Whether all partitions end only after a last silence. Otherwise one that has ended may be ahead of an idle one. */
@@ -29,11 +30,15 @@ final class Comparison {
     /** By node, the notices about records, except for the modelled ones. */
     private final Map<String, List<Notice>> notices = new HashMap<>();
 
-    Comparison(SeededRun run, Set<Feature> features, boolean endsInSilence) {
-        this.run = run;
+    Comparison(
+            Function<String, List<Timed<Object>>> output,
+            List<OperatorNotice> reported,
+            Set<Feature> features,
+            boolean endsInSilence) {
+        this.output = output;
         this.features = features;
         this.endsInSilence = endsInSilence;
-        for (var entry : run.notices()) {
+        for (var entry : reported) {
             var notice = entry.notice();
             var name = NODE_NAME.matcher(entry.operator());
             if (notice.count() > 0 && NoticeKind.of(notice) != NoticeKind.MODELLED && name.find()) {
@@ -85,8 +90,13 @@ final class Comparison {
         }
     }
 
+    @SuppressWarnings("unchecked") // the caller knows the kind of the node
+    private <T> List<Timed<T>> outputOf(Node node) {
+        return (List<Timed<T>>) (List<?>) output.apply(Wiring.sinkOf(node));
+    }
+
     private List<Item> records(Node node) {
-        return run.<Keyed<Long, Long>>timedOutput(Wiring.sinkOf(node)).stream()
+        return this.<Keyed<Long, Long>>outputOf(node).stream()
                 .map(timed -> new Item(timed.value().key(), timed.value().value(), timed.time()))
                 .toList();
     }
@@ -135,7 +145,7 @@ final class Comparison {
 
     private Map<Object, List<Timed<Change<Long>>>> changes(Node node) {
         var changes = new HashMap<Object, List<Timed<Change<Long>>>>();
-        for (var timed : run.<Keyed<Object, Change<Long>>>timedOutput(Wiring.sinkOf(node))) {
+        for (var timed : this.<Keyed<Object, Change<Long>>>outputOf(node)) {
             changes.computeIfAbsent(timed.value().key(), first -> new ArrayList<>())
                     .add(new Timed<>(timed.value().value(), timed.time()));
         }

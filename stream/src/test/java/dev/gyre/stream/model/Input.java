@@ -144,6 +144,18 @@ final class Input {
                 .orElse(Long.MIN_VALUE);
     }
 
+    /** Returns the records of each partition of a source, in all runs. */
+    List<List<?>> partitions(String source) {
+        if (source.equals(CONSTANTS)) {
+            return List.of(CONSTANT_ROWS);
+        }
+        return IntStream.range(0, partitions)
+                .<List<?>>mapToObj(partition -> records(source).stream()
+                        .filter(item -> item.key() % partitions == partition)
+                        .toList())
+                .toList();
+    }
+
     /** Gives the records of one run to the job. All records of a key are in one partition. */
     void feed(int run, SeededRun to) {
         to.partition(CONSTANTS, 0, run == 0 ? CONSTANT_ROWS : List.of());

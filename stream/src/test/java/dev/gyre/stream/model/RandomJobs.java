@@ -56,6 +56,16 @@ public final class RandomJobs {
         return features;
     }
 
+    /** Draws a job that is run once, by another engine. */
+    public static DrawnJob draw(long seed) {
+        var features = onHeap(EnumSet.of(Feature.FUTURE, Feature.RECENT_API)).features(random(seed, 0));
+        var input = Input.draw(random(seed, 1), features);
+        return new DrawnJob(
+                features,
+                input,
+                Draft.draw(random(seed, 2), input, Draft.Purpose.COMPARISON, features.contains(Feature.RECENT_API)));
+    }
+
     /** Compares the output of every operator of a random job with a plain computation. */
     public Coverage compare(long seed) {
         var features = features(random(seed, 0));
@@ -64,8 +74,8 @@ public final class RandomJobs {
         var random = random(seed, 3);
         try {
             boolean endsInSilence = random.nextInt(4) > 0 && features.contains(Feature.SILENCE);
-            var comparison =
-                    new Comparison(run(nodes, input, features, endsInSilence, random), features, endsInSilence);
+            var run = run(nodes, input, features, endsInSilence, random);
+            var comparison = new Comparison(run::timedOutput, run.notices(), features, endsInSilence);
             nodes.forEach(comparison::check);
             var exact = nodes.stream()
                     .filter(node -> comparison.isExact(node)

@@ -72,14 +72,13 @@ record StreamNodes(Draft draft) {
     Node source(String name) {
         var node = draft.node(name);
         node.watermark = draft.input.watermark(name);
-        return node.stream(
-                draft.input.records(name),
-                wiring -> SeededJob.<Item>source(wiring.flow, name)
-                        .assignTimestamps(Item::time)
-                        .idleAfter(SeededJob.IDLE_TIMEOUT)
-                        .maxOutOfOrderness(SeededJob.DISORDER)
-                        .keyBy("key of " + name, Item::key)
-                        .map(Item::value));
+        return node.stream(draft.input.records(name), wiring -> {
+            var timed = wiring.connectors.<Item>source(wiring.flow, name).assignTimestamps(Item::time);
+            return (wiring.connectors.controlsSilences() ? timed.idleAfter(SeededJob.IDLE_TIMEOUT) : timed)
+                    .maxOutOfOrderness(SeededJob.DISORDER)
+                    .keyBy("key of " + name, Item::key)
+                    .map(Item::value);
+        });
     }
 
     private Node rekey(Node one, Node other) {
@@ -360,7 +359,9 @@ record StreamNodes(Draft draft) {
             BroadcastFunction<Long, Long, Object, Long, Long> function = (value, current, context) ->
                     context.emit(resultOf(Draft.unlessPoison(value, skips), current, keyOf.apply(value)));
             if (wiring.makes(Mistake.NEW_BROADCAST_READER, node)) {
-                wiring.stream(input).process("new reader", map, function).sink("new sink", SeededJob.sink("new sink"));
+                wiring.stream(input)
+                        .process("new reader", map, function)
+                        .sink("new sink", wiring.connectors.sink("new sink"));
             }
             return Draft.skipping(wiring.stream(input), skips).process(node.name, map, function);
         }));

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** One version of a drawn job while its operators are being added. */
 final class Wiring {
     final Job.Flow flow;
+    final Connectors connectors;
 
     /** Whether this is the version for the second run, which differs in ways that are allowed. */
     final boolean isSecondVersion;
@@ -25,26 +26,35 @@ final class Wiring {
     private final Map<Node, Object> added = new HashMap<>();
     private @Nullable Broadcast<Long, Long> constants;
 
-    private Wiring(Job.Flow flow, boolean isSecondVersion, Optional<Map.Entry<Node, Mistake>> mistake) {
+    private Wiring(
+            Job.Flow flow, Connectors connectors, boolean isSecondVersion, Optional<Map.Entry<Node, Mistake>> mistake) {
         this.flow = flow;
+        this.connectors = connectors;
         this.isSecondVersion = isSecondVersion;
         this.mistake = mistake;
     }
 
     /** Returns a job that has a sink for each node, under the name {@link #sinkOf}. */
     static SeededJob job(List<Node> nodes, boolean isSecondVersion, Optional<Map.Entry<Node, Mistake>> mistake) {
-        return new SeededJob(flow -> {
-            var wiring = new Wiring(flow.types(Item.class), isSecondVersion, mistake);
-            for (var node : nodes) {
-                wiring.added.put(node, node.definition.apply(wiring));
-                KeyedStream<?, ?> output =
-                        node.rows.isPresent() ? wiring.table(node).changes() : wiring.stream(node);
-                output.entries().sink(sinkOf(node), SeededJob.sink(sinkOf(node)));
-            }
-            if (wiring.constants == null) {
-                SeededJob.source(flow, Input.CONSTANTS).sink("unused", SeededJob.sink("unused"));
-            }
-        });
+        return new SeededJob(flow -> define(flow, Connectors.SEEDED, nodes, isSecondVersion, mistake));
+    }
+
+    static void define(
+            Job.Flow flow,
+            Connectors connectors,
+            List<Node> nodes,
+            boolean isSecondVersion,
+            Optional<Map.Entry<Node, Mistake>> mistake) {
+        var wiring = new Wiring(flow.types(Item.class), connectors, isSecondVersion, mistake);
+        for (var node : nodes) {
+            wiring.added.put(node, node.definition.apply(wiring));
+            KeyedStream<?, ?> output =
+                    node.rows.isPresent() ? wiring.table(node).changes() : wiring.stream(node);
+            output.entries().sink(sinkOf(node), connectors.sink(sinkOf(node)));
+        }
+        if (wiring.constants == null) {
+            connectors.source(flow, Input.CONSTANTS).sink("unused", connectors.sink("unused"));
+        }
     }
 
     static String sinkOf(Node node) {
@@ -58,7 +68,8 @@ final class Wiring {
 
     Broadcast<Long, Long> constants() {
         if (constants == null) {
-            constants = SeededJob.<Long>source(flow, Input.CONSTANTS)
+            constants = connectors
+                    .<Long>source(flow, Input.CONSTANTS)
                     .broadcast("constant rows", row -> row)
                     .whenComplete();
         }
