@@ -123,9 +123,13 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
         return plan.kind() == IntakeKind.LOCAL ? head.downstreamWatermark() : intake.frontier();
     }
 
-    /** Returns the highest watermark of this stage or any behind it, apart from the final one. */
+    /**
+ * Returns the highest watermark of this stage or any behind it, apart from the final one. A local union starts anew in a rescale,
+ * because its former watermark says nothing about the partitions that the worker gains.
+ */
     public long highestReached() {
-        return Math.max(intake.frontierBeforeEnd(), head.highestDownstream());
+        long own = intake.frontier() == Long.MAX_VALUE ? intake.frontierBeforeEnd() : intake.frontier();
+return Math.max(own, head.highestDownstream());
     }
 
     @Override

@@ -9,6 +9,6 @@ class EventTimeSweepTest {
     @Test
     @Sweep
     void noRecordThatCouldBeReadInTimeIsLate() {
-        Seeds.of(24, 1000).pinned(589058892).forEachInParallel(EventTimeRun::check);
+        Seeds.of(24, 1000).pinned(589058892, 931231250, 1839498428).forEachInParallel(EventTimeRun::check);
     }
 }
