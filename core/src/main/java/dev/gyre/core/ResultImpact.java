@@ -46,6 +46,7 @@ public enum ResultImpact {
                     "input-file-replaced",
                     "input-file-truncated",
                     "interrupted-run-completed",
+                    "late-after-merging",
                     "machine-calls-dropped",
                     "null-records-dropped",
                     "order-column-null",

@@ -11,6 +11,9 @@ import java.util.stream.Stream;
 
 /** The report of the benchmark, which prints the rows of a workload as soon as all contenders have run it. */
 final class Comparison {
+    /** The share of the speed of a job written for Flink that a Gyre job should reach on Flink. */
+    private static final double TARGET_ON_FLINK = 0.9;
+
     private final PrintStream out;
     private final List<Contender> contenders;
     private final List<Workload> workloads;
@@ -79,8 +82,8 @@ final class Comparison {
         }
         if (phases.size() > 1) {
             double ratio = phases.getFirst().rate() / phases.getLast().rate();
-            ratios.computeIfAbsent(workload.targetRatio(), target -> new ArrayList<>())
-                    .add(ratio);
+            double goal = contenders.getFirst() == Contender.GYRE_ON_FLINK ? TARGET_ON_FLINK : workload.targetRatio();
+            ratios.computeIfAbsent(goal, target -> new ArrayList<>()).add(ratio);
             out.printf(" %7.2f", ratio);
         }
         out.println("   " + remark);
@@ -98,7 +101,9 @@ final class Comparison {
         }
         if (!hasWrongResults) {
             ratios.forEach((target, rows) -> out.printf(
-                    "gyre / flink = %.2f (geometric mean); target %.1f, reached in %d of %d rows%n",
+                    "%s / %s = %.2f (geometric mean); target %.1f, reached in %d of %d rows%n",
+                    contenders.getFirst(),
+                    contenders.getLast(),
                     Math.exp(rows.stream().mapToDouble(Math::log).average().orElseThrow()),
                     target,
                     rows.stream().filter(ratio -> ratio >= target).count(),

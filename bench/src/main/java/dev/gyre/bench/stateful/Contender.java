@@ -7,22 +7,24 @@ import java.util.Locale;
 /** The engines that are compared. */
 enum Contender {
     GYRE,
+    GYRE_ON_FLINK,
     FLINK;
 
     Engine engine(Engine.Setup setup) {
         return switch (this) {
-            case GYRE -> new GyreEngine(setup);
+            case GYRE -> new GyreEngine(setup, false);
+            case GYRE_ON_FLINK -> new GyreEngine(setup, true);
             case FLINK -> new FlinkEngine(setup);
         };
     }
 
-    /** Returns the name of its class path. Each has its own build of RocksDB, with the same class names. */
+    /** Returns the name of its class path. Gyre and Flink each have their own build of RocksDB, with the same class names. */
     String classPathName() {
-        return this + "-rocksdb";
+        return (this == GYRE ? GYRE : FLINK) + "-rocksdb";
     }
 
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT);
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

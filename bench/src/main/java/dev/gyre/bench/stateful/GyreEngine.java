@@ -7,8 +7,11 @@ import dev.gyre.bench.nexmark.queries.Query;
 import dev.gyre.bench.stateful.engine.Engine;
 import dev.gyre.bench.stateful.engine.LargeState;
 import dev.gyre.bench.stateful.engine.Meter;
+import dev.gyre.bench.stateful.flink.FlinkEngine;
 import dev.gyre.bench.stateful.tables.SalesJob;
 import dev.gyre.bench.stateful.tables.ShopEvent;
+import dev.gyre.flink.FlinkJobs;
+import dev.gyre.flink.JobDefinition;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.LocalJob;
@@ -18,35 +21,41 @@ import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.State;
 import java.nio.file.Path;
 
-/** Gyre, as a {@link LocalJob}. */
-record GyreEngine(Setup setup) implements Engine {
+/** Gyre, as a {@link LocalJob} or on the Flink cluster of its rival. */
+record GyreEngine(Setup setup, boolean isOnFlink) implements Engine {
     private static final Sink<Object> TALLY = context -> {
         var tally = Meter.newTally();
         return (result, time) -> tally.add(result);
     };
 
     @Override
-    public void runNexmark(Query query, Input<Event> events, Path data, Path files) throws InterruptedException {
-        var source = new InputSource<>(events, setup.workers());
-        run(Job.named(query.toString(), flow -> query.addTo(flow, source, TALLY, files)), data);
+    public void runNexmark(Query query, Input<Event> events, Path data, Path files) throws Exception {
+        int workers = setup.workers();
+        var folder = files.toString();
+        run(
+                () -> Job.named(
+                        query.toString(),
+                        flow -> query.addTo(flow, new InputSource<>(events, workers), TALLY, Path.of(folder))),
+                Storage.HEAP,
+                data);
     }
 
     @Override
-    public void runLargeState(Input<Long> keys, Path data) throws InterruptedException {
-        var job = Job.named(
+    public void runLargeState(Input<Long> keys, Path data) throws Exception {
+        int workers = setup.workers();
+        JobDefinition job = () -> Job.named(
                 "large-state",
-                flow -> flow.source("keys", new InputSource<>(keys, setup.workers()))
+                flow -> flow.source("keys", new InputSource<>(keys, workers))
                         .keyBy("key", key -> key)
                         .stateful("value", GyreEngine::update)
                         .sink("results", TALLY));
-        run(inRocksDb(job, data), data);
+        run(job, Storage.ROCKSDB, data);
     }
 
     @Override
-    public void runTables(Input<ShopEvent> events, Storage storage, boolean isCombined, Path data)
-            throws InterruptedException {
-        var job = SalesJob.of(new InputSource<>(events, setup.workers()), TALLY, isCombined);
-        run(storage == Storage.ROCKSDB ? inRocksDb(job, data) : job, data);
+    public void runTables(Input<ShopEvent> events, Storage storage, boolean isCombined, Path data) throws Exception {
+        int workers = setup.workers();
+        run(() -> SalesJob.of(new InputSource<>(events, workers), TALLY, isCombined), storage, data);
     }
 
     private Job inRocksDb(Job job, Path data) {
@@ -59,7 +68,17 @@ record GyreEngine(Setup setup) implements Engine {
         out.emit(LargeState.checksum(value));
     }
 
-    private void run(Job job, Path data) throws InterruptedException {
+    private void run(JobDefinition definition, Storage storage, Path data) throws Exception {
+        if (isOnFlink) {
+            var environment = new FlinkEngine(setup).environment(storage, data);
+            FlinkJobs.add(definition, environment);
+            environment.execute();
+        } else {
+            runLocally(storage == Storage.ROCKSDB ? inRocksDb(definition.get(), data) : definition.get(), data);
+        }
+    }
+
+    private void runLocally(Job job, Path data) throws InterruptedException {
         var settings = JobSettings.workers(setup.workers())
                 .withSnapshotInterval(setup.snapshotPause())
                 .withDataDir(data)

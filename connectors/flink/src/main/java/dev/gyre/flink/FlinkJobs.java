@@ -1,4 +1,6 @@
 package dev.gyre.flink;
+import org.apache.flink.configuration.ExecutionOptions;
+import org.apache.flink.api.common.RuntimeExecutionMode;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.hosted.HostedSourceStage;
@@ -62,8 +64,8 @@ public final class FlinkJobs {
      * @param definition builds the job, once in this method and once in each Flink process
      * @param environment the environment, with its parallelism already set
      * @throws IllegalArgumentException if the definition is not serializable, the job starts from a Gyre savepoint or
-     *     has more than 32,768 key groups, the parallelism exceeds the number of key groups, or operator chaining is
-     *     disabled
+     *     has more than 32,768 key groups, the parallelism exceeds the number of key groups, the environment is in batch mode,
+ * or operator chaining is disabled
      */
     public static void add(JobDefinition definition, StreamExecutionEnvironment environment) {
         var shared = PerProcessJob.of(definition);
@@ -88,7 +90,10 @@ public final class FlinkJobs {
             throw refused("the environment has parallelism " + environment.getParallelism() + ", but the job has only "
                     + groups + " key groups. Lower the parallelism");
         }
-        if (!environment.isChainingEnabled()) {
+        if (environment.getConfiguration().get(ExecutionOptions.RUNTIME_MODE) == RuntimeExecutionMode.BATCH) {
+  throw refused("the environment is in batch mode, which has no checkpoints and runs the stages one after the other. Use streaming mode, in which a job with bounded input ends too");
+}
+if (!environment.isChainingEnabled()) {
             throw refused(
                     "operator chaining is disabled, but a source or a mapAsync must share a task with the operators that follow it");
         }
@@ -100,7 +105,13 @@ public final class FlinkJobs {
         if (job.plan().disk().isPresent()) {
             warnings.add("stateIn has no effect on Flink, where state.backend.type decides whether state is on disk");
         }
-        if (!job.plan().program().queryable().isEmpty()) {
+        if (job.snapshotLocation().isPresent()) {
+  warnings.add("snapshotsIn has no effect on Flink, which takes the checkpoints");
+}
+if (job.autoscaler().isPresent()) {
+  warnings.add("autoscaled has no effect on Flink, which sets the parallelism");
+}
+if (!job.plan().program().queryable().isEmpty()) {
             warnings.add("queryable has no effect on Flink, where state cannot be queried");
         }
         new WarningLog(job.name()).update(warnings, System.nanoTime());

@@ -27,9 +27,10 @@ record JobStage(PerProcessJob shared, int index) implements Serializable {
      * An edge to another stage, which is a side output of this one.
      *
      * @param number the edge's number in the plan
+     * @param receiver the index of the stage to which it leads
      * @param isLocal whether each subtask sends only to the subtask with its own index
      */
-    record Edge(int number, boolean isLocal) {}
+    record Edge(int number, int receiver, boolean isLocal) {}
 
     Job job() {
         return shared.job();
@@ -146,14 +147,17 @@ record JobStage(PerProcessJob shared, int index) implements Serializable {
     List<Edge> edges() {
         return reached(root())
                 .filter(consumer -> consumer.vertex().part().isRoot())
-                .map(consumer -> new Edge(job().plan().edge(consumer), isLocal(consumer.vertex())))
+                .map(this::edgeTo)
                 .toList();
     }
 
-    private boolean isLocal(Vertex root) {
-        return StageTraits.followsLookup(root)
-                || job().plan().stages().stream()
-                        .anyMatch(stage -> stage.root().equals(root) && stage.kind() == IntakeKind.LOCAL);
+    private Edge edgeTo(Vertex.Consumer consumer) {
+        var receiver = job().plan().stages().stream()
+                .filter(stage -> stage.root().equals(consumer.vertex()))
+                .findFirst()
+                .orElseThrow();
+        boolean isLocal = StageTraits.followsLookup(receiver.root()) || receiver.kind() == IntakeKind.LOCAL;
+        return new Edge(job().plan().edge(consumer), receiver.index(), isLocal);
     }
 
     /** Returns everything downstream of a vertex, depth first, up to and including the roots of other stages. */

@@ -9,6 +9,7 @@ import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.errors.ResultFinding;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.hosted.HostedExchangeStage;
 import dev.gyre.stream.hosted.HostedStage;
 import dev.gyre.stream.hosted.HostedState;
 import java.io.IOException;
@@ -192,6 +193,9 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
                     made,
                     new HostedState.Origin(manifest.restored(), signatures().restored(), manifest.isOfThisSubmission()),
                     context);
+            if (HostedStage.divertsLateRecords(job.plan())) {
+                shareWatermarks(new RestoredWatermarks(jobManager, job.name(), attempt));
+            }
             manifest.update();
             checkResults();
             if (!hasLastCheckpoint) {
@@ -201,6 +205,17 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
                 int unused = awaitAllSubtasks("open their sinks");
             }
         });
+    }
+
+    private void shareWatermarks(RestoredWatermarks watermarks) throws IOException, InterruptedException {
+        for (var edge : jobStage.edges()) {
+            stage().setRestoredWatermark(edge.number(), watermarks.await(edge.receiver()));
+        }
+        // The subtasks of a stage have had the same watermark at the barrier.
+        if (stage() instanceof HostedExchangeStage receiver
+                && getRuntimeContext().getTaskInfo().getIndexOfThisSubtask() == 0) {
+            watermarks.publish(jobStage.index(), receiver.highestReached());
+        }
     }
 
     /** Fails the job if this subtask is restarted after {@link #finish} has committed its output. */

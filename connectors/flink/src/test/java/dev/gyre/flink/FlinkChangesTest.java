@@ -27,9 +27,15 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Starts changed programs from a Flink savepoint, which was taken after half of the input. */
 @Slow
+@ParameterizedClass
+@EnumSource(names = {"HEAP", "UNCACHED_DISK"})
 class FlinkChangesTest {
     private static final String GATE = "changes";
     private static final int RECORDS = 100;
@@ -42,6 +48,9 @@ class FlinkChangesTest {
 
     private static FlinkCluster flink;
     private static String savepoint;
+
+    @Parameter
+    private Backend backend;
 
     @TempDir
     private static Path folder;
@@ -152,10 +161,16 @@ class FlinkChangesTest {
     }
 
     @BeforeAll
-    static void stopHalfWay() throws Exception {
+    static void startCluster() throws Exception {
         flink = new FlinkCluster();
-        Gate.of(GATE).openTo(50);
-        var job = flink.start(FlinkCluster.graph(() -> job(Set.of()), 2));
+    }
+
+    @BeforeParameterizedClassInvocation
+    static void stopHalfWay(Backend backend) throws Exception {
+        Gate.reset(GATE).openTo(50);
+        var environment = backend.environment(2, folder);
+        FlinkJobs.add(() -> job(Set.of()), environment);
+        var job = flink.start(environment.getStreamGraph());
         FlinkCluster.until(() -> Gate.of(GATE).isReached(2 * GatedSource.PARTITIONS, RECORDS));
         savepoint = stop(job);
     }
@@ -175,12 +190,12 @@ class FlinkChangesTest {
     }
 
     /** Starts on one subtask more, and lets Flink discard state that no operator claims, so that only Gyre can refuse. */
-    private static JobID start(String from, int percent, Change... changes) throws Exception {
+    private JobID start(String from, int percent, Change... changes) throws Exception {
         Gate.of(GATE).openTo(percent);
         COUNTS.clear();
         LATE.clear();
         OPENED.set(0);
-        var environment = FlinkCluster.environment(3);
+        var environment = backend.environment(3, folder);
         // If the input ends while Flink's first checkpoint is under way, the job waits a whole interval for its last.
         environment.getCheckpointConfig().disableCheckpointing();
         FlinkJobs.add(() -> job(Set.of(changes)), environment);
@@ -189,13 +204,13 @@ class FlinkChangesTest {
         return flink.start(graph);
     }
 
-    private static long finalCount(String from, Change... changes) throws Exception {
+    private long finalCount(String from, Change... changes) throws Exception {
         flink.awaitEnd(start(from, 100, changes));
         return COUNTS.stream().mapToLong(count -> count).max().orElseThrow();
     }
 
     /** Returns the message of the failure, which must have ended the job at its first attempt. */
-    private static String refusal(Change... changes) throws Exception {
+    private String refusal(Change... changes) throws Exception {
         var job = start(savepoint, 100, changes);
         var failure = catchThrowable(() -> flink.awaitEnd(job));
 

@@ -34,6 +34,7 @@ import org.apache.flink.api.common.JobID;
 import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.PipelineOptions;
+import org.apache.flink.configuration.StateRecoveryOptions;
 import org.apache.flink.core.execution.SavepointFormatType;
 import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
@@ -328,6 +329,31 @@ class FlinkConnectorsTest {
         }
 
         assertThat(EVENTS).containsOnly("counted");
+    }
+
+    @Test
+    void lateRecordOfAPartitionThatIsNewAfterARestartIsDivertedAtItsSource() throws Exception {
+        var first = Files.createDirectory(folder.resolve("first"));
+        var second = Files.createDirectory(folder.resolve("second"));
+        var logs = List.of(first.toString(), second.toString());
+        JobDefinition definition = () -> followed(logs.getFirst(), logs.getLast());
+        Files.writeString(first.resolve("old.log"), "10\n20\n");
+        var job = start(FlinkCluster.environment(2), definition);
+        FlinkCluster.until(() -> EVENTS.contains("counted"));
+        flink.awaitRunning(job);
+        var savepoint = flink.cluster()
+                .stopWithSavepoint(
+                        job, folder.resolve("saved").toUri().toString(), false, SavepointFormatType.CANONICAL)
+                .get();
+        flink.awaitEnd(job);
+
+        Files.writeString(second.resolve("new.log"), "5\n30\n");
+        var resuming = FlinkCluster.environment(3);
+        resuming.configure(new Configuration().set(StateRecoveryOptions.SAVEPOINT_PATH, savepoint));
+        start(resuming, definition);
+
+        FlinkCluster.until(() -> EVENTS.stream().filter("counted"::equals).count() == 2);
+        assertThat(EVENTS).containsExactlyInAnyOrder("counted", "late 5", "counted");
     }
 
     /** An endless source, which notes when it has not been polled between two requests for its lag. */

@@ -1,4 +1,5 @@
 package dev.gyre.flink;
+import org.apache.flink.api.common.RuntimeExecutionMode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -154,7 +155,14 @@ class FlinkJobsTest {
     }
 
     @Test
-    void refusesMoreSubtasksThanKeyGroups() {
+void refusesBatchMode() {
+  var environment = FlinkCluster.environment(1).setRuntimeMode(RuntimeExecutionMode.BATCH);
+
+  assertThatThrownBy(() -> FlinkJobs.add(() -> Sample.WORDS.job("open", "out"), environment))
+     .hasMessageContainingAll("cannot run on Flink", "Use streaming mode");
+}
+
+@Test void refusesMoreSubtasksThanKeyGroups() {
         assertThatThrownBy(() -> FlinkJobs.add(
                         () -> Job.named(
                                 "small",

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Slow
 class FlinkSavepointsTest {
@@ -105,9 +106,11 @@ class FlinkSavepointsTest {
         record None() implements Nothing {}
     }
 
-    private static void goOn(JobDefinition job, String gate, String savepoint) throws Exception {
+    private void goOn(JobDefinition job, String gate, String savepoint, Backend backend) throws Exception {
         Gate.of(gate).openTo(100);
-        var graph = FlinkCluster.graph(job, 3);
+        var environment = backend.environment(3, folder);
+        FlinkJobs.add(job, environment);
+        var graph = environment.getStreamGraph();
         graph.setSavepointRestoreSettings(SavepointRestoreSettings.forPath(savepoint));
         flink.awaitEnd(flink.start(graph));
     }
@@ -122,19 +125,20 @@ class FlinkSavepointsTest {
         flink.awaitEnd(flink.start(writing.getStreamGraph()));
         assertThat(SECOND.sum()).isZero();
 
-        goOn(FlinkSavepointsTest::counts, GATE, savepoint);
+        goOn(FlinkSavepointsTest::counts, GATE, savepoint, Backend.HEAP);
 
         assertThat(SECOND.sum()).isEqualTo(KEYS);
     }
 
     /** Open windows and event time carry over, and the output continues in the same folder. */
-    @Test
-    void sessionsGoOnAsIfNothingHadBeen() throws Exception {
-        var gate = "sessions that move";
+    @ParameterizedTest
+    @EnumSource(names = {"HEAP", "UNCACHED_DISK"})
+    void sessionsResumeOnFlink(Backend backend) throws Exception {
+        var gate = "sessions that move to " + backend;
         var out = folder.resolve("moved").toString();
         var saved = suspended(() -> Sample.SESSIONS.job(gate, out), gate, GatedSource.FEW);
         var savepoint = folder.resolve("savepoint").toUri().toString();
-        var writing = FlinkCluster.environment(2);
+        var writing = backend.environment(2, folder);
         writing.getCheckpointConfig().disableCheckpointing();
         assertThatThrownBy(() -> FlinkSavepoints.add(() -> Sample.TIMERS.job(gate, out), saved, savepoint, writing))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -142,7 +146,7 @@ class FlinkSavepointsTest {
         FlinkSavepoints.add(() -> Sample.SESSIONS.job(gate, out), saved, savepoint, writing);
         flink.awaitEnd(flink.start(writing.getStreamGraph()));
 
-        goOn(() -> Sample.SESSIONS.job(gate, out), gate, savepoint);
+        goOn(() -> Sample.SESSIONS.job(gate, out), gate, savepoint, backend);
 
         var unbroken = folder.resolve("unbroken");
         try (var job = LocalJob.start(Sample.SESSIONS.job("open", unbroken.toString()), JobSettings.workers(1))) {
@@ -151,24 +155,22 @@ class FlinkSavepointsTest {
         assertThat(FlinkJobsTest.lines(Path.of(out))).isEqualTo(FlinkJobsTest.lines(unbroken));
     }
 
-    /** Buffered records, timers, maps and rows carry over, from three workers to two subtasks. */
-    @Test
+    /** Buffered records, timers, maps and rows carry over, through a converter with another parallelism. */
+    @ParameterizedTest
+    @EnumSource(names = {"HEAP", "UNCACHED_DISK"})
     @ReleaseCheck
-    void tablesAndProcessFunctionsResumeOnFlink() throws Exception {
-        var gate = "tables that move";
+    void tablesAndProcessFunctionsResumeOnFlink(Backend backend) throws Exception {
+        var gate = "tables that move to " + backend;
         var out = folder.resolve("moved").toString();
         JobDefinition job = () -> new TableSample().job(gate, out);
         var saved = suspended(job, gate, GatedSource.FEW);
         var savepoint = folder.resolve("savepoint").toUri().toString();
-        var writing = FlinkCluster.environment(1);
+        var writing = backend.environment(1, folder);
         writing.getCheckpointConfig().disableCheckpointing();
         FlinkSavepoints.add(job, saved, savepoint, writing);
         flink.awaitEnd(flink.start(writing.getStreamGraph()));
 
-        Gate.of(gate).openTo(100);
-        var graph = FlinkCluster.graph(job, 2);
-        graph.setSavepointRestoreSettings(SavepointRestoreSettings.forPath(savepoint));
-        flink.awaitEnd(flink.start(graph));
+        goOn(job, gate, savepoint, backend);
 
         var unbroken = folder.resolve("unbroken");
         try (var local = LocalJob.start(new TableSample().job("open", unbroken.toString()), JobSettings.workers(1))) {
@@ -179,18 +181,17 @@ class FlinkSavepointsTest {
 
     /** The output of the records before the savepoint is only in the archive, and must not be written again. */
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "released/7/savepoint.zip",
-                "released/8/checkpoint.zip",
-                "released/17/savepoint.zip",
-                "released/17/checkpoint.zip",
-                "released/18/savepoint.zip",
-                "released/18/checkpoint.zip"
-            })
-    void jobsResumeFromWhatAReleaseStored(String archive) throws Exception {
+    @CsvSource({
+        "released/7/savepoint.zip, HEAP",
+        "released/8/checkpoint.zip, HEAP",
+        "released/17/savepoint.zip, DISK",
+        "released/17/checkpoint.zip, HEAP",
+        "released/18/savepoint.zip, UNCACHED_DISK",
+        "released/18/checkpoint.zip, HEAP"
+    })
+    void jobsResumeFromWhatAReleaseStored(String archive, Backend backend) throws Exception {
         ReleasedSamples.unpack(archive, folder);
-        var environment = FlinkCluster.environment(3);
+        var environment = backend.environment(3, folder.resolve("checkpoints"));
         environment.getCheckpointConfig().disableCheckpointing();
         ReleasedSamples.add(folder, 100, environment);
         var graph = environment.getStreamGraph();

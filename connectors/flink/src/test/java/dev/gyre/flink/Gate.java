@@ -27,6 +27,14 @@ final class Gate {
         }
     }
 
+    /** Replaces a gate by one that no partition has reached. */
+    static Gate reset(String name) {
+        synchronized (ALL) {
+            ALL.remove(name);
+            return of(name);
+        }
+    }
+
     /** Lets each partition read up to the given percentage of its records, and then wait. */
     synchronized void openTo(int percentOfRecords) {
         percent = percentOfRecords;

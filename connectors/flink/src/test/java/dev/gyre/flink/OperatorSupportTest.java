@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks each cell of the manual's table of operators against disk, {@code onError}, queries and Flink. */
-@Timeout(300)
+@Timeout(120)
 @Slow
 class OperatorSupportTest {
     private static final List<OperatorSample> ALL = List.of(OperatorSample.values());
@@ -110,13 +110,19 @@ class OperatorSupportTest {
     }
 
     @Test
-    void operatorsKeepOnDiskWhatTheTableSays(@TempDir Path folder) throws InterruptedException {
-        var job = OperatorSample.job("disk", ALL, BadRecord.ABSENT)
+    void localJobOnDiskNamesFlinksBuildOfRocksDbAsTheObstacle(@TempDir Path folder) {
+        var job = OperatorSample.job("disk", List.of(OperatorSample.FOLD), BadRecord.ABSENT)
                 .stateIn(StateStorage.rocksDb().in(folder));
-        run(job).close();
-        var onDisk = operatorsThatUseTheBackend(job.plan());
+
+        assertThat(catchThrowable(() -> run(job).close())).hasMessageContainingAll("RocksDB 8.10", "frocksdbjni");
+    }
+
+    @Test
+    void operatorsKeepOnDiskWhatTheTableSays() {
+        var onDisk = operatorsThatUseTheBackend(
+                OperatorSample.job("disk", ALL, BadRecord.ABSENT).plan());
         for (var sample : ALL) {
-            assertSameOutput(sample, "disk");
+
             var expected = !onDisk.getOrDefault(sample.name(), false)
                     ? "no"
                     : onDisk.getOrDefault("map for " + sample, true) ? "yes" : "except the map";
@@ -193,15 +199,17 @@ class OperatorSupportTest {
                 .contains(entry.getValue()));
     }
 
-    @Test
-    void flinkGivesTheSameOutput() throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = {"HEAP", "UNCACHED_DISK"})
+    void flinkGivesTheSameOutput(Backend backend, @TempDir Path folder) throws Exception {
+        var run = "flink " + backend;
         try (var flink = new FlinkCluster()) {
-            var environment = FlinkCluster.environment(2);
-            FlinkJobs.add(() -> OperatorSample.job("flink", ALL, BadRecord.ABSENT), environment);
+            var environment = backend.environment(2, folder);
+            FlinkJobs.add(() -> OperatorSample.job(run, ALL, BadRecord.ABSENT), environment);
             flink.awaitEnd(flink.start(environment.getStreamGraph()));
         }
         for (var sample : ALL) {
-            assertSameOutput(sample, "flink");
+            assertSameOutput(sample, run);
             assertThat(cell(sample, Column.FLINK)).as(sample.label).isEqualTo("yes");
         }
     }

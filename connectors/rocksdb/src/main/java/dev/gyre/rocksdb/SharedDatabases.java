@@ -1,6 +1,7 @@
 package dev.gyre.rocksdb;
 
 import dev.gyre.core.StorageException;
+import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.disk.CacheBudget;
 import dev.gyre.stream.disk.DiskBackend;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDB;
 
 /** The databases of one job in one process: those of each generation that still has a worker here. */
 final class SharedDatabases implements DiskState {
@@ -39,7 +41,7 @@ final class SharedDatabases implements DiskState {
     private final class Generation {
         final long number;
         final boolean trustsFiles = !isDamaged;
-        final SharedMemory memory = new SharedMemory(settings.nativeBytes());
+        final SharedMemory memory = newMemory();
         final CacheBudget budget = new CacheBudget(settings.cacheBytes());
         final List<Database> databases = new ArrayList<>();
 
@@ -103,6 +105,19 @@ final class SharedDatabases implements DiskState {
     @Override
     public FileCache newFileCache() {
         return new LinkedFiles(settings.directory(), CLEANER);
+    }
+
+    /** The build of RocksDB is checked only here, because a job that names this storage may also run on Flink, which does not use it. */
+    private SharedMemory newMemory() {
+        try {
+            return new SharedMemory(settings.nativeBytes());
+        } catch (NoSuchMethodError | NoSuchFieldError | NoClassDefFoundError e) {
+            throw new PermanentFailure(
+                    "keyed state",
+                    "cannot be kept on disk, because the class path has RocksDB " + RocksDB.rocksdbVersion()
+                            + " before the one that gyre-rocksdb needs. Flink's frocksdbjni has the same class names as rocksdbjni: leave it off the class path of a job that runs on Gyre's own nodes",
+                    e);
+        }
     }
 
     private void noteDamage() {

@@ -26,6 +26,8 @@ public enum OperatorProblem implements ProblemCode {
     FUTURE_RECORDS_DROPPED,
     /** Records were far ahead of their partition, and did not advance the watermark. */
     TIMESTAMP_JUMPS,
+    /** Records were late by timestamps that are assigned where partitions have been merged, so which ones depends on timing. */
+    LATE_AFTER_MERGING,
     /** The timestamps of a source seem to be in the wrong unit. */
     TIMESTAMP_UNIT_SUSPECT,
     /** Event time waits for a partition that has no records. */

@@ -158,6 +158,11 @@ public final class HostedExchangeStage extends HostedStage {
         return stage.wakeAt();
     }
 
+    /** Returns the highest watermark of this stage, and of those behind it as far as the host has passed them on. */
+    public long highestReached() {
+        return stage.highestReached();
+    }
+
     /** Restores a watermark that {@link #watermark} returned. */
     public void restoreWatermark(long time) {
         if (time != Operator.NO_TIME) {

@@ -14,9 +14,11 @@ import dev.gyre.stream.exchange.Records;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.TimeGroups;
 import dev.gyre.stream.manifest.Manifest;
+import dev.gyre.stream.operator.AbstractWatermarkGenerator;
 import dev.gyre.stream.operator.ExchangeOutlet;
 import dev.gyre.stream.operator.ItemTransport;
 import dev.gyre.stream.operator.KeyedStateOperator;
+import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.stage.OperatorChain;
 import dev.gyre.stream.stage.OperatorNotice;
 import dev.gyre.stream.stage.RoundMember;
@@ -120,13 +122,22 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
     }
 
     /** The transport behind the stage's outlets, which grants credit again as soon as it is used. */
-    private record Outlets(List<Integer> workers, Sender sender, TreeMap<Integer, Outlet> byEdge)
+    private record Outlets(
+            List<Integer> workers,
+            Sender sender,
+            TreeMap<Integer, Outlet> byEdge,
+            TreeMap<Integer, Long> restoredWatermarks)
             implements ItemTransport {
         /** An outlet with, by worker, the number of records sent since the last grant. */
         record Outlet(ExchangeOutlet outlet, TreeMap<Integer, Integer> used) {}
 
         Outlets(List<Integer> workers, Sender sender) {
-            this(workers, sender, new TreeMap<>());
+            this(workers, sender, new TreeMap<>(), new TreeMap<>());
+        }
+
+        @Override
+        public long highestDownstream(int edge) {
+            return restoredWatermarks.getOrDefault(edge, Operator.NO_TIME);
         }
 
         void add(ExchangeOutlet outlet) {
@@ -169,6 +180,22 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
      * {@link dev.gyre.stream.time.RoundLeader} for each group, and carries the reports and the rounds.
      */
     public abstract Optional<RoundMember> rounds();
+
+    /** Returns whether the host has to {@linkplain #setRestoredWatermark pass on restored watermarks} in a job. */
+    public static boolean divertsLateRecords(Plan whole) {
+        return whole.stages().stream()
+                .flatMap(stage ->
+                        OperatorChain.Factory.forInspection(whole).create(stage.root()).watermarkGenerators().stream())
+                .anyMatch(AbstractWatermarkGenerator::divertsLate);
+    }
+
+    /**
+     * Sets the {@linkplain HostedExchangeStage#highestReached watermark} with which the receiver of an edge has been restored. Records
+     * behind it are late, even if their partition is new.
+     */
+    public final void setRestoredWatermark(int edge, long watermark) {
+        outlets.restoredWatermarks.put(edge, watermark);
+    }
 
     /** Returns the names of the operators with keyed state, in the same order at all workers. */
     public final List<String> keyedOperatorNames() {

@@ -30,6 +30,9 @@ public abstract class AbstractWatermarkGenerator extends Operator implements Tim
     /** Returns whether the watermark may pass {@code partition} if that has caught up, as of the last {@link #report}. */
     public abstract boolean isSilent(String partition);
 
+    /** Returns whether late records go to a stream of their own. */
+    public abstract boolean divertsLate();
+
     /** Returns how long a partition has no records before it is silent, in nanoseconds, or {@link Long#MAX_VALUE}. */
     public abstract long idleAfterNanos();
 
@@ -67,6 +70,6 @@ public abstract class AbstractWatermarkGenerator extends Operator implements Tim
      */
     public abstract void setRetimed();
 
-    /** Returns the notices about records that were late or far in the future. */
+    /** Returns the notices about records that were late, out of order behind an exchange, or far in the future. */
     public abstract List<NoticeSource.Notice> recordNotices();
 }

@@ -77,6 +77,7 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
     private final Tally droppedLate = new Tally();
     private final Tally droppedEarly = new Tally();
     private final Tally unconfirmedJumps = new Tally();
+    private final Tally lateBehindExchange = new Tally();
 
     /**
      * The settings of a generator. All durations are in nanoseconds.
@@ -181,6 +182,8 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
             partition.jumps = 0;
             if (time > partition.latest) {
                 partition.latest = time;
+            } else if (!hasPartitions && time <= (isStrict ? watermarkOf(partition.latest) : lastWatermark)) {
+                lateBehindExchange.add(time);
             }
         } else if (!admit(partition, time)) {
             if (bounds.future().keepsRejected()) {
@@ -533,6 +536,11 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
                 "were late in their partition and were dropped",
                 "wait longer with maxOutOfOrderness(…), or divert them with lateTo(…)",
                 notices);
+        lateBehindExchange.report(
+                OperatorProblem.LATE_AFTER_MERGING,
+                "were late by timestamps that are assigned after a union, distribute or keyBy, where the order of records differs from run to run",
+                "assign the timestamps directly after the source, or raise maxOutOfOrderness(…)",
+                notices);
         droppedEarly.report(
                 OperatorProblem.FUTURE_RECORDS_DROPPED,
                 "were ahead of the clock and were dropped",
@@ -580,6 +588,11 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
     private long silentAt(Progress partition) {
         boolean hasTimeout = mayTimeOut(partition) && bounds.idleAfterNanos() < Long.MAX_VALUE;
         return hasTimeout ? EventTime.plus(partition.quietSinceNanos, bounds.idleAfterNanos()) : Long.MAX_VALUE;
+    }
+
+    @Override
+    public boolean divertsLate() {
+        return bounds.keepsLate();
     }
 
     @Override

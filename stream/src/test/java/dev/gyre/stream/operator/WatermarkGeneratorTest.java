@@ -100,11 +100,26 @@ class WatermarkGeneratorTest {
     @Test
     void recordsThatAreLateInStrictModeOrAheadOfTheClockAreDroppedAndCounted() {
         var generator = withLimits(2, new FutureLimits(100, () -> 50, false), TimeUnitCheck.NANOS);
-        batch(generator, 10, 7, 8, 51, 52, 50);
+        batchOf(generator, "a", 0, 10, 7, 8, 51, 52, 50);
         assertThat(recorder.order).containsExactly("10@10", "8@8", "50@50", "epoch 47");
         assertThat(generator.recordNotices())
                 .extracting(notice -> notice.count() + " " + notice.problem().code())
                 .containsExactly("1 late-records-dropped", "2 future-records-dropped");
+    }
+
+    @Test
+    void onlyRecordsThatAreLateWherePartitionsHaveBeenMergedAreReportedAsAMatterOfTiming() {
+        var atSource = generator(10, Long.MAX_VALUE, true);
+        batchOf(atSource, "a", 0, 100);
+        batchOf(atSource, "a", 0, 89);
+        assertThat(atSource.recordNotices()).isEmpty();
+
+        var merged = generator(10, Long.MAX_VALUE, true);
+        batch(merged, 100);
+        batch(merged, 90, 89);
+        assertThat(merged.recordNotices())
+                .extracting(notice -> notice.count() + " " + notice.problem().code())
+                .containsExactly("1 late-after-merging");
     }
 
     @Test

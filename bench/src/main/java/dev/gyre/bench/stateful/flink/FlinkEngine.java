@@ -32,14 +32,14 @@ public record FlinkEngine(Setup setup) implements Engine {
 
     @Override
     public void runNexmark(Query query, Input<Event> events, Path data, Path files) throws Exception {
-        var environment = StreamExecutionEnvironment.createLocalEnvironment(setup.workers(), onHeap(data));
+        var environment = environment(Storage.HEAP, data);
         new FlinkQueries(environment, events).add(query, files);
         environment.execute(query.toString());
     }
 
     @Override
     public void runLargeState(Input<Long> keys, Path data) throws Exception {
-        var environment = StreamExecutionEnvironment.createLocalEnvironment(setup.workers(), inRocksDb(data));
+        var environment = environment(Storage.ROCKSDB, data);
         environment
                 .fromSource(new FlinkInput<>(keys, null), WatermarkStrategy.noWatermarks(), "keys", Types.LONG)
                 .keyBy(key -> key, Types.LONG)
@@ -50,10 +50,15 @@ public record FlinkEngine(Setup setup) implements Engine {
 
     @Override
     public void runTables(Input<ShopEvent> events, Storage storage, boolean isCombined, Path data) throws Exception {
-        var configuration = storage == Storage.ROCKSDB ? inRocksDb(data) : onHeap(data);
-        var environment = StreamExecutionEnvironment.createLocalEnvironment(setup.workers(), configuration);
+        var environment = environment(storage, data);
         FlinkSalesJob.addTo(environment, events, isCombined);
         environment.execute("tables");
+    }
+
+    /** Returns an environment whose state and snapshots go to the folder {@code data}. */
+    public StreamExecutionEnvironment environment(Storage storage, Path data) {
+        return StreamExecutionEnvironment.createLocalEnvironment(
+                setup.workers(), storage == Storage.ROCKSDB ? inRocksDb(data) : onHeap(data));
     }
 
     private Configuration onHeap(Path data) {
