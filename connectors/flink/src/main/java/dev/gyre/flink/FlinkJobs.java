@@ -1,6 +1,4 @@
 package dev.gyre.flink;
-import org.apache.flink.configuration.ExecutionOptions;
-import org.apache.flink.api.common.RuntimeExecutionMode;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.hosted.HostedSourceStage;
@@ -9,9 +7,11 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.apache.flink.api.common.RuntimeExecutionMode;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.api.dag.Transformation;
+import org.apache.flink.configuration.ExecutionOptions;
 import org.apache.flink.runtime.state.KeyGroupRangeAssignment;
 import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
@@ -65,7 +65,7 @@ public final class FlinkJobs {
      * @param environment the environment, with its parallelism already set
      * @throws IllegalArgumentException if the definition is not serializable, the job starts from a Gyre savepoint or
      *     has more than 32,768 key groups, the parallelism exceeds the number of key groups, the environment is in batch mode,
- * or operator chaining is disabled
+     * or operator chaining is disabled
      */
     public static void add(JobDefinition definition, StreamExecutionEnvironment environment) {
         var shared = PerProcessJob.of(definition);
@@ -91,9 +91,10 @@ public final class FlinkJobs {
                     + groups + " key groups. Lower the parallelism");
         }
         if (environment.getConfiguration().get(ExecutionOptions.RUNTIME_MODE) == RuntimeExecutionMode.BATCH) {
-  throw refused("the environment is in batch mode, which has no checkpoints and runs the stages one after the other. Use streaming mode, in which a job with bounded input ends too");
-}
-if (!environment.isChainingEnabled()) {
+            throw refused(
+                    "the environment is in batch mode, which has no checkpoints and runs the stages one after the other. Use streaming mode, in which a job with bounded input ends too");
+        }
+        if (!environment.isChainingEnabled()) {
             throw refused(
                     "operator chaining is disabled, but a source or a mapAsync must share a task with the operators that follow it");
         }
@@ -105,13 +106,10 @@ if (!environment.isChainingEnabled()) {
         if (job.plan().disk().isPresent()) {
             warnings.add("stateIn has no effect on Flink, where state.backend.type decides whether state is on disk");
         }
-        if (job.snapshotLocation().isPresent()) {
-  warnings.add("snapshotsIn has no effect on Flink, which takes the checkpoints");
-}
-if (job.autoscaler().isPresent()) {
-  warnings.add("autoscaled has no effect on Flink, which sets the parallelism");
-}
-if (!job.plan().program().queryable().isEmpty()) {
+        if (job.autoscaler().isPresent()) {
+            warnings.add("autoscaled has no effect on Flink, which sets the parallelism");
+        }
+        if (!job.plan().program().queryable().isEmpty()) {
             warnings.add("queryable has no effect on Flink, where state cannot be queried");
         }
         new WarningLog(job.name()).update(warnings, System.nanoTime());

@@ -32,7 +32,7 @@ public final class FlinkSavepoints {
      * @param definition builds the job that took the savepoint, or a version of it that can start from the savepoint
      * @param folder the Gyre savepoint, which every Flink process must be able to read; it is not modified
      * @param savepoint the URI of the Flink savepoint to create, which must not exist yet
-      * @param environment an environment without checkpointing. With a state backend on disk, the conversion takes bounded memory
+     * @param environment an environment without checkpointing. With a state backend on disk, the conversion takes bounded memory
      * @throws IllegalArgumentException if the definition is not serializable, or the folder is not a savepoint that
      *     fits the job
      */

@@ -1,5 +1,4 @@
 package dev.gyre.flink;
-import org.apache.flink.api.common.RuntimeExecutionMode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.flink.api.common.RuntimeExecutionMode;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -155,14 +155,15 @@ class FlinkJobsTest {
     }
 
     @Test
-void refusesBatchMode() {
-  var environment = FlinkCluster.environment(1).setRuntimeMode(RuntimeExecutionMode.BATCH);
+    void refusesBatchMode() {
+        var environment = FlinkCluster.environment(1).setRuntimeMode(RuntimeExecutionMode.BATCH);
 
-  assertThatThrownBy(() -> FlinkJobs.add(() -> Sample.WORDS.job("open", "out"), environment))
-     .hasMessageContainingAll("cannot run on Flink", "Use streaming mode");
-}
+        assertThatThrownBy(() -> FlinkJobs.add(() -> Sample.WORDS.job("open", "out"), environment))
+                .hasMessageContainingAll("cannot run on Flink", "Use streaming mode");
+    }
 
-@Test void refusesMoreSubtasksThanKeyGroups() {
+    @Test
+    void refusesMoreSubtasksThanKeyGroups() {
         assertThatThrownBy(() -> FlinkJobs.add(
                         () -> Job.named(
                                 "small",

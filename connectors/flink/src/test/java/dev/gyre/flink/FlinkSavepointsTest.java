@@ -11,8 +11,10 @@ import dev.gyre.stream.ClusterJob;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.LocalJob;
+import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.Request;
+import dev.gyre.stream.io.FileSink;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.testsupport.ReleaseCheck;
@@ -20,8 +22,11 @@ import dev.gyre.testsupport.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -153,6 +158,49 @@ class FlinkSavepointsTest {
             job.await();
         }
         assertThat(FlinkJobsTest.lines(Path.of(out))).isEqualTo(FlinkJobsTest.lines(unbroken));
+    }
+
+    private record User(long id) {}
+
+    private record UserWithRegion(long id, Optional<String> region) {}
+
+    /** Writes the number of records of each user in two windows, under a key that may have gained a component. */
+    private static Job perUser(String gate, String out, boolean hasRegion) {
+        return Job.named(
+                "users",
+                16,
+                flow -> flow.types("User", hasRegion ? UserWithRegion.class : User.class)
+                        .source("numbers", new GatedSource<>(gate, "numbers", number -> (long) number))
+                        .assignMillis(number -> number)
+                        .inOrder()
+                        .<Object>keyBy(
+                                "user",
+                                number -> hasRegion
+                                        ? new UserWithRegion(number % 100, Optional.empty())
+                                        : new User(number % 100))
+                        .window(Windows.tumbling(Duration.ofMillis(4_000)))
+                        .count("count")
+                        .values()
+                        .map(count -> count.value().toString())
+                        .sink("out", FileSink.lines(Path.of(out))));
+    }
+
+    @Test
+    void conversionToDiskMovesKeysThatHaveGainedAComponent() throws Exception {
+        var gate = "keys that move";
+        var out = folder.resolve("moved").toString();
+        var saved = suspended(() -> perUser(gate, out, false), gate, GatedSource.FEW);
+        var savepoint = folder.resolve("savepoint").toUri().toString();
+        var writing = Backend.UNCACHED_DISK.environment(2, folder);
+        writing.getCheckpointConfig().disableCheckpointing();
+        FlinkSavepoints.add(() -> perUser(gate, out, true), saved, savepoint, writing);
+        flink.awaitEnd(flink.start(writing.getStreamGraph()));
+
+        goOn(() -> perUser(gate, out, true), gate, savepoint, Backend.UNCACHED_DISK);
+
+        assertThat(FlinkJobsTest.lines(Path.of(out)).stream()
+                        .collect(Collectors.groupingBy(line -> line, Collectors.counting())))
+                .isEqualTo(Map.of("40", 100L, "20", 100L));
     }
 
     /** Buffered records, timers, maps and rows carry over, through a converter with another parallelism. */

@@ -114,6 +114,7 @@ class WatermarkGeneratorTest {
         batchOf(atSource, "a", 0, 89);
         assertThat(atSource.recordNotices()).isEmpty();
 
+        recorder.epochs.clear();
         var merged = generator(10, Long.MAX_VALUE, true);
         batch(merged, 100);
         batch(merged, 90, 89);
