@@ -95,7 +95,40 @@ public final class JsonLines<T> implements FileFormat<T>, OutputFormat<T> {
 
     @Override
     public Parser<T> newParser() {
-        return (text, out) -> parse(text.content(), text, out, null);
+        return simple.isPresent()
+                ? new SimpleParser(simple.get())
+                : (text, out) -> parse(text.content(), text, out, null);
+    }
+
+    /** The parser of a simple record, which reads most lines without decoding them. */
+    private final class SimpleParser implements Parser<T> {
+        private final SimpleJson<T> json;
+
+        /** Whether the fast path has given up on the line that is parsed next. */
+        private boolean needsJackson;
+
+        SimpleParser(SimpleJson<T> json) {
+            this.json = json;
+        }
+
+        @Override
+        public boolean parseUtf8(byte[] bytes, int offset, int length, Output<T> out) {
+            var record = json.read(bytes, offset, length);
+            needsJackson = record == null;
+            if (record != null) {
+                out.emit(record);
+            }
+            return record != null;
+        }
+
+        @Override
+        public void parse(Text text, Output<T> out) {
+            if (needsJackson) {
+                parseWithJackson(text.content(), text, out, null);
+            } else {
+                JsonLines.this.parse(text.content(), text, out, null);
+            }
+        }
     }
 
     @Override
@@ -168,7 +201,7 @@ public final class JsonLines<T> implements FileFormat<T>, OutputFormat<T> {
     }
 
     private byte[] encode(T record) {
-        return (line(record) + "\n").getBytes(UTF_8);
+        return (writeWithJackson(record) + "\n").getBytes(UTF_8);
     }
 
     /** Returns {@code .jsonl}. */
@@ -183,6 +216,11 @@ public final class JsonLines<T> implements FileFormat<T>, OutputFormat<T> {
      * @throws IllegalArgumentException if Jackson cannot write the record
      */
     public String line(T record) {
+        var bytes = simple.isPresent() ? simple.get().write(record) : null;
+        return bytes == null ? writeWithJackson(record) : new String(bytes, 0, bytes.length - 1, UTF_8);
+    }
+
+    private String writeWithJackson(T record) {
         try {
             return mapping().writer().writeValueAsString(record);
         } catch (JsonProcessingException e) {

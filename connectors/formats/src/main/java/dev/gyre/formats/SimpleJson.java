@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** The fast path for the lines of a {@link SimpleRecord}, which has the same results as {@link StrictJson}. Thread-safe. */
 final class SimpleJson<T> {
     /** Jackson limits the length of strings, but far above this. */
-    private static final int MAX_LINE_CHARS = 1 << 20;
+    private static final int MAX_LINE_BYTES = 1 << 20;
 
     /** Deeper nesting of records is rare, and a record may contain its own type. */
     private static final int MAX_DEPTH = 8;
@@ -108,14 +108,14 @@ final class SimpleJson<T> {
 
     /** Returns the record in a line, or null if Jackson must read the line. */
     @Nullable T read(String line) {
-        if (line.length() > MAX_LINE_CHARS) {
-            return null;
-        }
         var json = line.getBytes(UTF_8);
         // A surrogate without its partner has become a question mark.
-        return line.equals(new String(json, UTF_8))
-                ? type.cast(SimpleRecordReader.read(simple, json, 0, json.length))
-                : null;
+        return line.equals(new String(json, UTF_8)) ? read(json, 0, json.length) : null;
+    }
+
+    /** Returns the record in a line of UTF-8, or null if Jackson must read the line. */
+    @Nullable T read(byte[] json, int offset, int length) {
+        return length > MAX_LINE_BYTES ? null : type.cast(SimpleRecordReader.read(simple, json, offset, length));
     }
 
     /** Returns a record as a line with its terminator, or null if Jackson must write the record. */

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import dev.gyre.testsupport.Effort;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -20,6 +21,7 @@ import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -156,9 +158,30 @@ class SimpleJsonTest {
     }
 
     @Test
+    void bytesThatAreNoTextGiveTheSameResultsAsWithAMapper(@TempDir Path folder) throws IOException {
+        var random = new Random(4);
+        var insertions = List.of("ff", "c3", "c080", "eda080", "f4908080", "efbbbf", "efbfbd", "00", "0d");
+        var bytes = new ByteArrayOutputStream();
+        for (int i = 0; i < 1_000; i++) {
+            var line = line(random).getBytes(UTF_8);
+            int at = i > 0 && random.nextInt(5) == 0 ? 0 : random.nextInt(line.length + 1);
+            bytes.write(line, 0, at);
+            bytes.writeBytes(HexFormat.of().parseHex(i > 0 && random.nextBoolean() ? pick(insertions, random) : ""));
+            bytes.write(line, at, line.length - at);
+            bytes.write('\n');
+        }
+        var reading = Reading.of(folder, JsonLines.of(Row.class), bytes.toByteArray());
+
+        assertThat(reading)
+                .isEqualTo(Reading.of(folder, JsonLines.of(Row.class, JsonLines.newMapper()), bytes.toByteArray()));
+        assertThat(reading.records()).hasSizeGreaterThan(100);
+    }
+
+    @Test
     void writerAgreesWithJacksonOrGivesUp() {
 
         var format = JsonLines.of(Row.class);
+        var jackson = JsonLines.of(Row.class, JsonLines.newMapper());
         var encoder = format.newEncoder();
         var random = new Random(3);
         int written = 0;
@@ -173,10 +196,12 @@ class SimpleJsonTest {
                     pick(List.of(Instant.EPOCH, Instant.MAX, Instant.ofEpochMilli(random.nextLong())), random),
                     pick(List.of(Optional.empty(), Optional.of(LocalDate.MIN), Optional.of(LocalDate.EPOCH)), random),
                     random.nextBoolean() ? null : 7L);
-            assertThat(encoder.encode(row)).as("%s", row).isEqualTo((format.line(row) + "\n").getBytes(UTF_8));
+            var expected = jackson.line(row);
+            assertThat(format.line(row)).isEqualTo(expected);
+            assertThat(encoder.encode(row)).as("%s", row).isEqualTo((expected + "\n").getBytes(UTF_8));
             written += ROW.write(row) == null ? 0 : 1;
         }
-        assertThat(written).isBetween(600, 900);
+        assertThat(written).isBetween(450, 900);
     }
 
     record Renamed(@JsonProperty("n") int number) {}

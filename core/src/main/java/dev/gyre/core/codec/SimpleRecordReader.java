@@ -81,12 +81,14 @@ public final class SimpleRecordReader {
         }
         do {
             int from = at + 1;
-            boolean isName = skipText();
+            boolean isExpected = expected < simple.size() && skip(simple.key(expected));
+            boolean isName = isExpected || skipText();
             int end = at - 1;
-            if (!isName || !accept(':')) {
+            if (!isName || !(isExpected || accept(':'))) {
                 return null;
             }
-            int index = indexOf(simple, from, end, expected);
+            skipSpaces();
+            int index = isExpected ? expected : indexOf(simple, from, end, expected);
             if (index < 0) {
                 if (!isFirstOccurrence(from, end, firstUnknown) || !skipValue(0)) {
                     return null;

@@ -295,8 +295,14 @@ public final class SimpleRecordWriter {
     private boolean writeUnescaped(String text) {
         for (int i = 0; i < text.length(); i++) {
             char next = text.charAt(i);
-            if (next < ' ' || next == '"' || next == '\\' || (escapesSurrogates && Character.isSurrogate(next))) {
+            if (next < ' ' || next == '"' || next == '\\') {
                 return false;
+            }
+            if (Character.isSurrogate(next)) {
+                if (escapesSurrogates || Character.isBmpCodePoint(text.codePointAt(i))) {
+                    return false; // UTF-8 has no form for a surrogate without its partner
+                }
+                i++;
             }
         }
         out.write(text.getBytes(StandardCharsets.UTF_8));

@@ -1,8 +1,13 @@
 package dev.gyre.stream.files;
 
 import dev.gyre.core.StorageException;
+import dev.gyre.stream.api.Output;
+import dev.gyre.stream.io.FileFormat;
 import java.io.CharConversionException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -45,6 +50,9 @@ public final class FileLineScanner implements AutoCloseable {
     private static final int FINGERPRINT_BYTES = 1 << 10;
 
     private static final int BLOCK = 64 << 10;
+
+    private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final long EACH_BYTE = 0x0101010101010101L;
 
     private static final char MARK = '\uFEFF';
 
@@ -283,16 +291,31 @@ public final class FileLineScanner implements AutoCloseable {
 
     private boolean search(DetectedCharset text) {
         if (breaks == LINE_FEEDS && text.width() == 1) {
-            byte feed = text.lineFeed();
-            for (int i = searched; i < end; i++) {
-                if (bytes[i] == feed) {
-                    return found(text, i);
-                }
+            int feed = indexOf(text.lineFeed());
+            if (feed < end) {
+                return found(text, feed);
             }
             searched = end;
             return false;
         }
         return searchAny(text);
+    }
+
+    /** Returns the index of a byte in the part of the window that has not been searched, or else its end. Tests eight bytes at once. */
+    private int indexOf(byte wanted) {
+        long pattern = Byte.toUnsignedLong(wanted) * EACH_BYTE;
+        int at = searched;
+        for (; at <= end - Long.BYTES; at += Long.BYTES) {
+            long difference = (long) WORDS.get(bytes, at) ^ pattern;
+            long zeros = (difference - EACH_BYTE) & ~difference & (EACH_BYTE << 7); // only the lowest mark is reliable
+            if (zeros != 0) {
+                return at + Long.numberOfTrailingZeros(zeros) / Byte.SIZE;
+            }
+        }
+        while (at < end && bytes[at] != wanted) {
+            at++;
+        }
+        return at;
     }
 
     private boolean searchAny(DetectedCharset text) {
@@ -422,6 +445,13 @@ public final class FileLineScanner implements AutoCloseable {
     /** Returns the line that was found, with the replacement character for malformed text. */
     String line() {
         return decode(lineStart);
+    }
+
+    /** Offers the bytes of the line that was found to a parser if they are in UTF-8, and returns whether it has taken them. */
+    <T> boolean passUtf8(FileFormat.Parser<T> parser, Output<T> out) {
+        int begin = afterMark(lineStart);
+        return Objects.requireNonNull(encoding).charset().equals(StandardCharsets.UTF_8)
+                && parser.parseUtf8(bytes, begin, lineEnd - begin, out);
     }
 
     /** Returns the record that ends with the line that was found, with the replacement character for malformed text. */

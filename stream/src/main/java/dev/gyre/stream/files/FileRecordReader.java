@@ -57,7 +57,13 @@ final class FileRecordReader<T> implements FileFormat.Text {
 
     private void accept(Output<T> out) {
         switch (lines.freshness()) {
-            case NEW -> acceptNew(out);
+            case NEW -> {
+                if (lines.isFirstLine() && lines.passUtf8(parser(), out)) {
+                    lines.consume();
+                } else {
+                    acceptNew(out);
+                }
+            }
             case TAKEN -> lines.consume();
             case CONTINUED -> throw lines.lineContinued();
         }

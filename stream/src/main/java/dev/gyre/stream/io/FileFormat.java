@@ -89,6 +89,19 @@ public interface FileFormat<T> {
         void parse(Text text, Output<T> out);
 
         /**
+         * Tries to parse a record that is one line straight from the bytes of a file in UTF-8, which spares the source a string for each
+         * line. If this method returns true, it must have had the effect of {@link #continues} and {@link #parse}. Otherwise it must
+         * have emitted nothing, and the source decodes the line and calls those. It must return false for malformed UTF-8, and for a line
+         * that starts with a byte order mark or a zero byte. The default implementation returns false.
+         *
+         * @param bytes has the line without its terminator; it must not be changed, and is valid only during this call
+         * @since 0.5.0
+         */
+        default boolean parseUtf8(byte[] bytes, int offset, int length, Output<T> out) {
+            return false;
+        }
+
+        /**
          * Returns whether the record continues after {@code line}, as it does within a quoted field. This method is
          * called for each line, in order, before its record is parsed. The source may abandon an incomplete record, and
          * start again with a first line. The default implementation returns false.
