@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,8 @@ final class StagedGroup {
     private String lastToCampaign = "";
     private @Nullable SimulationRun<HostMessage> run;
     private long lastValue;
+    private boolean hasConnections;
+    private UnaryOperator<RaftOptions<HostPut>> adjustment = UnaryOperator.identity();
 
     private final class Node implements PeerDirectory {
         final List<Long> applied = new ArrayList<>();
@@ -63,7 +66,7 @@ final class StagedGroup {
         Node(NodeContext<HostMessage, Runnable> simulated) {
             context = networked(simulated);
             groups = RaftGroups.embed(context);
-            raft = groups.add(options(context.nodeId()), event -> () -> {
+            raft = groups.add(adjustment.apply(options(context.nodeId())), event -> () -> {
                 if (event instanceof RaftEvent.Committed<HostPut> committed) {
                     applied.add(committed.entry().id());
                 }
@@ -101,6 +104,11 @@ final class StagedGroup {
         public void publish(String group, Collection<String> members, Map<String, String> known) {
             published = known;
         }
+
+        @Override
+        public boolean isConnected(String node) {
+            return hasConnections && running.containsKey(node);
+        }
     }
 
     private RaftOptions<HostPut> options(String node) {
@@ -130,6 +138,17 @@ final class StagedGroup {
 
     StagedGroup policy(ResultPolicy other) {
         policy = other;
+        return this;
+    }
+
+    /** Gives the nodes connections, which stay open until their process ends. */
+    StagedGroup connected() {
+        hasConnections = true;
+        return this;
+    }
+
+    StagedGroup adjusting(UnaryOperator<RaftOptions<HostPut>> change) {
+        adjustment = change;
         return this;
     }
 
@@ -186,6 +205,12 @@ final class StagedGroup {
             running.remove(node);
             Objects.requireNonNull(run).inject(new Fault.Crash(node));
         }
+    }
+
+    void pause(String node, Duration length) {
+        var current = Objects.requireNonNull(run);
+        current.inject(new Fault.Pause(node));
+        after(length, () -> current.inject(new Fault.Resume(node)));
     }
 
     void start(String... nodes) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,6 +103,15 @@ final class MemberLiveness {
             }
         }
         return List.copyOf(silent);
+    }
+
+    /** Visits each member that owes an answer, with the nanoseconds since this node has last heard from it. */
+    void forEachSilence(ObjLongConsumer<String> visitor) {
+        for (var member : List.copyOf(members)) {
+            if (member.wasHeard && member.owesAnswer) {
+                visitor.accept(member.name, clock.getAsLong() - member.heardNanos);
+            }
+        }
     }
 
     /** Returns whether this node itself has heard from a member within the timeout. */

@@ -27,6 +27,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import org.slf4j.Logger;
 
 /**
@@ -271,6 +272,11 @@ public final class MessageFilter {
     /** Returns how long ago a message of a leader was last accepted. */
     public long leaderSilenceNanos() {
         return node.nowNanos() - leaderHeardNanos;
+    }
+
+    /** Visits each member that owes this leader an answer, with the nanoseconds since its last message. */
+    public void forEachSilence(ObjLongConsumer<String> visitor) {
+        members.forEachSilence(visitor);
     }
 
     /** Records that the leader is known to have been alive just now. */

@@ -12,6 +12,7 @@ import dev.gyre.raft.core.Position;
 import dev.gyre.raft.core.RaftCore;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.shared.ClusterState;
+import dev.gyre.raft.shared.EventLoop;
 import dev.gyre.raft.shared.FirstElectionScheduler;
 import dev.gyre.raft.shared.FoundingRule;
 import dev.gyre.raft.shared.FoundingTerm;
@@ -100,6 +101,7 @@ public final class ParticipationGuard {
     private final ClusterState clusterState;
     private final Supplier<FoundingRule> foundingRule;
     private final Timer timer;
+    private final EventLoop loop;
     private final String self;
 
     /** Distinguishes answers to this incarnation of the node from delayed answers to an earlier one. */
@@ -127,6 +129,7 @@ public final class ParticipationGuard {
 
     private int periodsUntilAsking;
     private long retryNanos = Long.MAX_VALUE;
+
     private @Nullable Problem loggedProblem;
 
     ParticipationGuard(
@@ -148,6 +151,7 @@ public final class ParticipationGuard {
         this.self = node.nodeId();
         this.incarnation = node.random().nextLong(INCARNATION_BOUND);
         this.timer = shared.loop().stoppedTimer(this::periodEnded);
+        this.loop = shared.loop();
     }
 
     /**
@@ -180,6 +184,9 @@ public final class ParticipationGuard {
         } else {
             roster.publish();
             enterFoundingTerm(0);
+            if (isEmpty && options.isAdmitting()) {
+                hastenFirstElection();
+            }
         }
         if (inquiry != null || identity.id() != null) {
             timer.reset(Duration.ZERO); // a node that is still being constructed cannot send
@@ -440,13 +447,13 @@ public final class ParticipationGuard {
 
     /**
      * Spares a new group on a real network the wait for an election timeout: it has no leader to wait for. Only one
-     * founder campaigns early, so that the vote is not split. Other hosts keep the random timeouts, with which a
+     * founder campaigns early, so that the vote is not split.  Other hosts keep the random timeouts, with which a
      * simulation explores contested first elections.
      */
-    private void hastenFirstElection(long nowNanos) {
+    private void hastenFirstElection() {
         var voters = core.membership().latest().electorate();
         if (node.peers().addressOf(self).isPresent() && FirstElectionScheduler.isFirst(options.group(), self, voters)) {
-            core.hastenFirstElection(nowNanos);
+            new FirstCampaign(loop, core, options.settings().timing(), () -> replica.resumed(List.of())).start();
         }
     }
 
@@ -484,7 +491,7 @@ public final class ParticipationGuard {
         roster.publish();
         core.resume(node.nowNanos());
         if (hasFounded) {
-            hastenFirstElection(node.nowNanos());
+            hastenFirstElection();
         }
         replica.resumed(deferred.take());
     }

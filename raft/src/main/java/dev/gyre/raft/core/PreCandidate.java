@@ -10,6 +10,9 @@ final class PreCandidate<E> extends Role<E> {
     private final VoteTally tally = new VoteTally();
     private final long deadlineNanos;
 
+    /** The time at which the requests are sent again, or else the deadline. */
+    private long repeatNanos;
+
     /** The election of this term that has timed out, if any. On slow links its votes may still arrive and win it. */
     private final Optional<Candidate<E>> election;
 
@@ -17,16 +20,25 @@ final class PreCandidate<E> extends Role<E> {
         super(node, RoleName.PRE_CANDIDATE);
         this.election = election;
         this.deadlineNanos = node.now() + node.electionTimeoutNanos();
+        this.repeatNanos = deadlineNanos;
     }
 
     @Override
     long deadlineNanos() {
-        return deadlineNanos;
+        return repeatNanos;
+    }
+
+    /** Sends the requests again at the next tick. */
+    void repeatRequests() {
+        repeatNanos = node.now();
     }
 
     @Override
     void deadlineReached() {
-        if (node.mayCampaign()) {
+        if (node.now() - deadlineNanos < 0) {
+            repeatNanos = deadlineNanos;
+            requestPreVotes(node);
+        } else if (node.mayCampaign()) {
             node.becomePreCandidate();
         } else {
             node.stepDown();

@@ -403,13 +403,16 @@ public final class RaftCore<E> {
     }
 
     /**
-     * Lets the election timer of a follower in term 0 expire now, so that its next tick starts a pre-vote. In any later
-     * term this has no effect, because a leader may rely on the timeout for its lease.
+     * Lets the election timer of a follower in term 0 expire now, so that its next tick starts a pre-vote. A
+     * pre-vote in that term is repeated, because the other founders may not have been ready for it. In any later term this has no effect, because a leader may rely on the timeout for its lease.
      */
     public void hastenFirstElection(long nowNanos) {
         if (node.role() instanceof Follower<E> follower && node.term() == 0) {
             node.begin(nowNanos);
             follower.expireTimer();
+        } else if (node.role() instanceof PreCandidate<E> preCandidate && node.term() == 0) {
+            node.begin(nowNanos);
+            preCandidate.repeatRequests();
         }
     }
 

@@ -147,6 +147,7 @@ public final class Group<E> implements JoiningReplica<E> {
     private final CommitNoticeCoalescer<Proposal<E>> commitNotices;
     private final DeferredSends<Proposal<E>> deferredSends;
     private final Snapshotter<E> snapshotter;
+    private final PauseTolerance pauses;
     private final TickTimer tickTimer;
     private final Quiescence quiescence;
     private final ApplyQueue<E> applyQueue;
@@ -221,8 +222,9 @@ public final class Group<E> implements JoiningReplica<E> {
         this.commitNotices = new CommitNoticeCoalescer<>(loop, census, shared.delayedTasks(), this::sendFromCore);
         this.deferredSends = new DeferredSends<Proposal<E>>(this::sendFromCore);
         this.snapshotter = new Snapshotter<>(label, loop, logWriter, events, health.snapshots());
+        this.pauses = new PauseTolerance(timing, shared.node().peers(), loop::random);
         this.tickTimer = new TickTimer(
-                options.group(), timing, loop, census, shared.liveness(), shared.firstElections(), this::tick);
+                options.group(), timing, loop, census, shared.liveness(), pauses, shared.firstElections(), this::tick);
         this.quiescence = new Quiescence(timing, loop, census, shared.liveness(), new SleepingReplica());
         this.applyQueue = new ApplyQueue<>(label, loop, census, timing, events, new ApplyListener(events));
         this.admission = new AdmissionControl(options, loop, shared.memoryBudget(), applyQueue);
@@ -953,10 +955,14 @@ public final class Group<E> implements JoiningReplica<E> {
         }
         if (parts.filter.isCoreSuspended()) {
             tickTimer.arm(now + options.settings().timing().electionTimeoutMinNanos());
-        } else if (tickTimer.shouldTickCore(leadership, parts.core.nextDeadlineNanos())) {
+        } else if (tickTimer.shouldTickCore(
+                leadership, parts.core.nextDeadlineNanos(), parts.filter.leaderSilenceNanos())) {
             if (leadership.role() == RoleName.LEADER
                     && parts.filter.refreshRoster(!shared.census().hasManyGroups())) {
                 parts.core.requestNoOp();
+            }
+            if (leadership.role() == RoleName.LEADER) {
+                parts.filter.forEachSilence((member, nanos) -> excuseIfPausing(member, nanos, parts.core));
             }
             parts.core.avoidLeadership(shared.liveness().isDraining() || leadershipPolicy.avoidsLeading(now));
             step(new Input.Tick<>());
@@ -965,6 +971,12 @@ public final class Group<E> implements JoiningReplica<E> {
         }
         updateMonitoring();
         requestTurnEnd();
+    }
+
+    private void excuseIfPausing(String member, long silenceNanos, RaftCore<Proposal<E>> core) {
+        if (pauses.excuses(member, silenceNanos)) {
+            core.signOfLife(member).ifPresent(this::step);
+        }
     }
 
     private void checkProgress(Running<E> parts, boolean isAsleep) {

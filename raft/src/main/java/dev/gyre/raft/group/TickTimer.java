@@ -27,6 +27,7 @@ final class TickTimer {
     private final EventLoop loop;
     private final GroupCensus census;
     private final PeerLiveness liveness;
+    private final PauseTolerance pauses;
     private final FirstElectionScheduler firstElections;
     private final Runnable tick;
     private final long gridNanos;
@@ -42,6 +43,7 @@ final class TickTimer {
             EventLoop loop,
             GroupCensus census,
             PeerLiveness liveness,
+            PauseTolerance pauses,
             FirstElectionScheduler firstElections,
             Runnable tick) {
         this.group = group;
@@ -49,6 +51,7 @@ final class TickTimer {
         this.loop = loop;
         this.census = census;
         this.liveness = liveness;
+        this.pauses = pauses;
         this.firstElections = firstElections;
         this.tick = tick;
         this.gridNanos = Math.max(1, timing.heartbeatIntervalNanos() / TICKS_PER_HEARTBEAT);
@@ -90,9 +93,10 @@ final class TickTimer {
 
     /**
      * Returns whether the core is to be ticked now. While heartbeats are slowed, a leader pauses after this tick, and a
-     * follower postpones the tick that would start an election.
+     * follower postpones the tick that would start an election. It also does so for a leader that may only be
+     * {@linkplain PauseTolerance pausing}.
      */
-    boolean shouldTickCore(Notice.LeadershipChanged leadership, long deadlineNanos) {
+    boolean shouldTickCore(Notice.LeadershipChanged leadership, long deadlineNanos, long leaderSilenceNanos) {
         long now = loop.nowNanos();
         long overdue = now - deadlineNanos;
         if (overdue < 0) {
@@ -105,8 +109,20 @@ final class TickTimer {
             pausedUntilNanos =
                     now + loop.random().nextLong(timing.electionTimeoutMinNanos(), timing.electionTimeoutMaxNanos());
             return false;
+        } else if (leadership
+                .leader()
+                .filter(leader -> mayBePausing(leader, leaderSilenceNanos))
+                .isPresent()) {
+            pausedUntilNanos = now + gridNanos;
+            return false;
         }
         return true;
+    }
+
+    /** A group that has slept knows of the silence only through its node. */
+    private boolean mayBePausing(String leader, long silenceNanos) {
+        long ofNode = census.hasManyGroups() ? loop.nowNanos() - liveness.heardNanos(leader) : 0;
+        return pauses.awaitsLeader(leader, Math.max(silenceNanos, ofNode));
     }
 
     /** Ensures that the timer fires by {@code wantedNanos}, or as soon after it as the grid and any delay allow. */

@@ -33,6 +33,12 @@ class FollowerTest {
                 .hasSize(2)
                 .allMatch(Message.RequestPreVote.class::isInstance);
 
+        founder.core().hastenFirstElection(founder.now());
+        assertThat(founder.step(new Input.Tick<>()).send())
+                .as("the repeated requests")
+                .hasSize(2);
+        assertThat(founder.step(new Input.Tick<>()).send()).isEmpty();
+
         var member = Bench.withLog(1);
         member.core().hastenFirstElection(member.now());
         assertThat(member.step(new Input.Tick<>()).send()).isEmpty();
