@@ -119,9 +119,11 @@ module dev.gyre.core {
             dev.gyre.stream;
     exports dev.gyre.core.types to
             dev.gyre.formats,
+            dev.gyre.net,
             dev.gyre.postgres,
             dev.gyre.raft,
             dev.gyre.registry,
+            dev.gyre.replica,
             dev.gyre.rocksdb,
             dev.gyre.stream;
 

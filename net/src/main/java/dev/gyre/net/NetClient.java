@@ -6,6 +6,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.net.channel.HostResolver;
+import dev.gyre.net.channel.NettyScope;
 import dev.gyre.net.channel.NettyVersion;
 import dev.gyre.net.client.CallDispatcher;
 import dev.gyre.net.client.ClientThread;
@@ -153,7 +154,7 @@ public final class NetClient<M> implements AutoCloseable {
                 .map(each -> parseAddress(each.strip()))
                 .toList();
         var types = PayloadTypes.of(payloads).requireWire();
-        return new NetClient<>(new CallDispatcher<>(nodes, thread.get(), types, options));
+        return new NetClient<>(NettyScope.call(() -> new CallDispatcher<>(nodes, thread.get(), types, options)));
     }
 
     private static Address parseAddress(String text) {

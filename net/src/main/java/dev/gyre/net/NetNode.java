@@ -12,6 +12,7 @@ import dev.gyre.core.config.InvalidSetting;
 import dev.gyre.core.host.HostHandle;
 import dev.gyre.core.host.Readiness;
 import dev.gyre.core.log.SafeLogger;
+import dev.gyre.net.channel.NettyScope;
 import dev.gyre.net.channel.NettyVersion;
 import dev.gyre.net.host.NodeRuntime;
 import dev.gyre.net.host.RemoteNodes;
@@ -128,7 +129,8 @@ public final class NetNode<M, S> implements HostHandle {
         var remotes = new HashMap<String, RemoteNodes.Remote>();
         options.remotes()
                 .forEach((id, remote) -> remotes.put(id, new RemoteNodes.Remote(remote.address(), remote.client())));
-        return new NetNode<>(NodeRuntime.start(settings, options, remotes, types, factory), settings.stopTimeout());
+        var runtime = NettyScope.call(() -> NodeRuntime.start(settings, options, remotes, types, factory));
+        return new NetNode<>(runtime, settings.stopTimeout());
     }
 
     /**

@@ -17,6 +17,7 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedWithParams;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.gyre.core.inspection.Accessors;
+import dev.gyre.core.types.ClassCache;
 import dev.gyre.core.types.ClassModel;
 import dev.gyre.core.types.Footprint;
 import java.io.IOException;
@@ -47,7 +48,7 @@ public final class ImplicitCreators extends BeanDeserializerModifier {
             new ClassModel.Cache(member -> Footprint.open((Member) member), false);
 
     /** The properties that the constructor of a value class takes. Any other class has none. */
-    private static final ClassValue<List<BeanPropertyDefinition>> PARAMETERS = new ClassValue<>() {
+    private static final ClassCache<List<BeanPropertyDefinition>> PARAMETERS = new ClassCache<>() {
         @Override
         protected List<BeanPropertyDefinition> computeValue(Class<?> type) {
             return isPlainJava(type) ? parametersOf(type) : List.of();

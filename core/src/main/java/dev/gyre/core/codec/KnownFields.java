@@ -2,6 +2,7 @@ package dev.gyre.core.codec;
 
 import com.fasterxml.jackson.databind.PropertyName;
 import dev.gyre.core.RefusesUnknownFields;
+import dev.gyre.core.types.ClassCache;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,7 @@ final class KnownFields {
 
     private static final int MAX_QUOTED_CHARS = 60;
 
-    private static final ClassValue<List<String>> NAMES = new ClassValue<>() {
+    private static final ClassCache<List<String>> NAMES = new ClassCache<>() {
         @Override
         protected List<String> computeValue(Class<?> type) {
             var config = Json.MAPPER.getDeserializationConfig();

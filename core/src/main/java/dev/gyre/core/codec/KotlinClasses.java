@@ -1,6 +1,7 @@
 package dev.gyre.core.codec;
 
 import com.fasterxml.jackson.databind.Module;
+import dev.gyre.core.types.ClassCache;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.Optional;
@@ -17,7 +18,7 @@ public final class KotlinClasses {
 
     private static final String PACKAGE = "com.fasterxml.jackson.module.kotlin.";
 
-    private static final ClassValue<Boolean> IS_KOTLIN = new ClassValue<>() {
+    private static final ClassCache<Boolean> IS_KOTLIN = new ClassCache<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
             return Arrays.stream(type.getDeclaredAnnotations())

@@ -23,6 +23,7 @@ import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.gyre.core.types.ClassCache;
 import dev.gyre.core.types.ClassModel;
 import dev.gyre.core.types.Footprint;
 import dev.gyre.core.types.Immutability;
@@ -62,7 +63,7 @@ public final class Members {
     private static final List<Class<?>> FORMATTING =
             List.of(JsonFormat.class, JsonSerialize.class, JsonDeserialize.class);
 
-    private static final ClassValue<Members> ALL = new ClassValue<>() {
+    private static final ClassCache<Members> ALL = new ClassCache<>() {
         @Override
         protected Members computeValue(Class<?> type) {
             return new Members(type);

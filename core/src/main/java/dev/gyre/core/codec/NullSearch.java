@@ -1,5 +1,6 @@
 package dev.gyre.core.codec;
 
+import dev.gyre.core.types.ClassCache;
 import dev.gyre.core.types.Immutability;
 import dev.gyre.core.types.Presence;
 import dev.gyre.core.types.RecordShape;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The search for required components that are null. An instance knows where to look in one record class. */
 final class NullSearch {
-    private static final ClassValue<NullSearch> ALL = new ClassValue<>() {
+    private static final ClassCache<NullSearch> ALL = new ClassCache<>() {
         @Override
         protected NullSearch computeValue(Class<?> type) {
             return new NullSearch(type);

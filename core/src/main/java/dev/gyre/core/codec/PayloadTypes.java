@@ -3,6 +3,7 @@ package dev.gyre.core.codec;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
+import dev.gyre.core.types.ClassCache;
 import dev.gyre.core.types.Origin;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
@@ -60,7 +61,7 @@ public final class PayloadTypes<M> {
     }
 
     /** Reflection is slow, and a simulation starts thousands of nodes. */
-    private static final class Cache extends ClassValue<PayloadTypes<?>> {
+    private static final class Cache extends ClassCache<PayloadTypes<?>> {
         private final Set<String> reservedNames;
 
         Cache(Set<String> reservedNames) {

@@ -3,6 +3,7 @@ package dev.gyre.core.codec;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.gyre.core.types.ClassCache;
 import dev.gyre.core.types.ClassModel;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
  * sealed interfaces and sealed classes of Kotlin. An enum constant has no fields, so it is an array of the two names.
  */
 public final class SealedTypes {
-    private static final ClassValue<Boolean> IS_OF_KOTLIN = new ClassValue<>() {
+    private static final ClassCache<Boolean> IS_OF_KOTLIN = new ClassCache<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
             return type.isSealed()
@@ -29,7 +30,7 @@ public final class SealedTypes {
         }
     };
 
-    private static final ClassValue<Map<String, Class<?>>> BY_NAME = new ClassValue<>() {
+    private static final ClassCache<Map<String, Class<?>>> BY_NAME = new ClassCache<>() {
         @Override
         protected Map<String, Class<?>> computeValue(Class<?> type) {
             Map<String, Class<?>> byName = new LinkedHashMap<>();

@@ -16,6 +16,7 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.SerializerProvider;
+import dev.gyre.core.types.ClassCache;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -63,7 +64,7 @@ public final class TrustedJson {
             .build()
             .setCodec(Json.MAPPER);
 
-    private static final ClassValue<ObjectReader> READERS = new ClassValue<>() {
+    private static final ClassCache<ObjectReader> READERS = new ClassCache<>() {
         @Override
         protected ObjectReader computeValue(Class<?> type) {
             return Json.MAPPER.readerFor(type);

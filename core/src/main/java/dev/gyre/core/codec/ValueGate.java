@@ -3,6 +3,7 @@ package dev.gyre.core.codec;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.type.TypeFactory;
+import dev.gyre.core.types.ClassCache;
 import dev.gyre.core.types.Origin;
 import java.io.IOException;
 import java.util.Map;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A simulation trusts no proof. It opens an {@link Audit}, during which every stored value is read back.
  */
 public final class ValueGate {
-    private static final ClassValue<ValueGate> OF_CLASS = new ClassValue<>() {
+    private static final ClassCache<ValueGate> OF_CLASS = new ClassCache<>() {
         @Override
         protected ValueGate computeValue(Class<?> type) {
             return of(TypeFactory.defaultInstance().constructType(type));

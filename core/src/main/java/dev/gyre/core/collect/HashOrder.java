@@ -1,5 +1,6 @@
 package dev.gyre.core.collect;
 
+import dev.gyre.core.types.ClassCache;
 import dev.gyre.core.types.ClassModel;
 import dev.gyre.core.types.Footprint;
 import dev.gyre.core.types.Immutability;
@@ -20,7 +21,7 @@ final class HashOrder {
     private static final Field[] SCALAR = {};
 
     /** The components of a record, none for a scalar, or empty for a class that cannot be a key. */
-    private static final ClassValue<Optional<Field[]>> PARTS = new ClassValue<>() {
+    private static final ClassCache<Optional<Field[]>> PARTS = new ClassCache<>() {
         @Override
         protected Optional<Field[]> computeValue(Class<?> type) {
             if (Immutability.isScalar(type)) {

@@ -1,5 +1,6 @@
 package dev.gyre.core.explain;
 
+import dev.gyre.core.types.ClassCache;
 import dev.gyre.core.types.ClassModel;
 import dev.gyre.core.types.Origin;
 import java.lang.reflect.Field;
@@ -49,7 +50,7 @@ record ClassLayout(Kind kind, String name, Map<String, Field> fields) {
     private static final Pattern TOOLS = Pattern.compile(
             "(org\\.(slf4j|apache\\.logging|junit|mockito)|ch\\.qos|com\\.fasterxml|io\\.micrometer)\\..*");
 
-    private static final ClassValue<ClassLayout> LAYOUTS = new ClassValue<>() {
+    private static final ClassCache<ClassLayout> LAYOUTS = new ClassCache<>() {
         @Override
         protected ClassLayout computeValue(Class<?> type) {
             var kind = kindOf(type);

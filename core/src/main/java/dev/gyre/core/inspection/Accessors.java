@@ -1,5 +1,6 @@
 package dev.gyre.core.inspection;
 
+import dev.gyre.core.types.ClassCache;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -12,7 +13,7 @@ import java.util.Optional;
 
 /** Recognizes the getters, setters and constructors that only pass the values of fields on, by their class files. */
 public final class Accessors {
-    private static final ClassValue<Map<String, List<String>>> FIELDS = new ClassValue<>() {
+    private static final ClassCache<Map<String, List<String>>> FIELDS = new ClassCache<>() {
         @Override
         protected Map<String, List<String>> computeValue(Class<?> type) {
             // Without a class file, any method may do anything.

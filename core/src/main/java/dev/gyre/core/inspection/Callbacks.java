@@ -3,6 +3,7 @@ package dev.gyre.core.inspection;
 import dev.gyre.core.Promise;
 import dev.gyre.core.inspection.ClassFile.Member;
 import dev.gyre.core.inspection.ClassFile.Site;
+import dev.gyre.core.types.ClassCache;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Method;
 import java.util.Arrays;
@@ -23,7 +24,7 @@ public final class Callbacks {
     private static final String PROMISE = Promise.class.getName().replace('.', '/');
     private static final List<String> FUNCTION_METHODS = List.of("accept", "apply");
 
-    private static final ClassValue<ArgumentUse> RESULTS = new ClassValue<>() {
+    private static final ClassCache<ArgumentUse> RESULTS = new ClassCache<>() {
         @Override
         protected ArgumentUse computeValue(Class<?> function) {
             var owner = function.getName().replaceFirst("\\$\\$Lambda.*", "");

@@ -3,6 +3,7 @@ package dev.gyre.core.inspection;
 import dev.gyre.core.Problem;
 import dev.gyre.core.ServiceProblem;
 import dev.gyre.core.inspection.ClassFile.Use;
+import dev.gyre.core.types.ClassCache;
 import dev.gyre.core.types.Immutability;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -36,7 +37,7 @@ public final class ServiceInspection {
     private static final List<String> BACKGROUND = List.of("java/util/concurrent/Callable", "dev/gyre/core/FileWork");
     private static final Pattern PLATFORM = Pattern.compile("\\[|(javax?|jdk|sun)/|dev/gyre/(?!examples/|bench/)");
 
-    private static final ClassValue<Result> RESULTS = new ClassValue<>() {
+    private static final ClassCache<Result> RESULTS = new ClassCache<>() {
         @Override
         protected Result computeValue(Class<?> service) {
             return new ServiceInspection(service).search();

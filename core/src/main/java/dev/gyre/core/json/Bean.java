@@ -9,6 +9,7 @@ import dev.gyre.core.codec.ImplicitCreators;
 import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.Members;
 import dev.gyre.core.inspection.Accessors;
+import dev.gyre.core.types.ClassCache;
 import dev.gyre.core.types.ClassModel;
 import dev.gyre.core.types.Footprint;
 import dev.gyre.core.types.RecordShape;
@@ -39,7 +40,7 @@ record Bean(
         @Nullable Constructor<?> constructor,
         List<String> parameters,
         boolean takesOnlySettings) {
-    private static final ClassValue<Optional<Bean>> ALL = new ClassValue<>() {
+    private static final ClassCache<Optional<Bean>> ALL = new ClassCache<>() {
         @Override
         protected Optional<Bean> computeValue(Class<?> type) {
             try {
@@ -50,7 +51,7 @@ record Bean(
         }
     };
 
-    private static final ClassValue<Boolean> HAS_COMPUTING_GETTER = new ClassValue<>() {
+    private static final ClassCache<Boolean> HAS_COMPUTING_GETTER = new ClassCache<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
             try {
@@ -63,7 +64,7 @@ record Bean(
         }
     };
 
-    private static final ClassValue<Boolean> HAS_COMPUTING_CONSTRUCTOR = new ClassValue<>() {
+    private static final ClassCache<Boolean> HAS_COMPUTING_CONSTRUCTOR = new ClassCache<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
             var record = RecordShape.of(type);

@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.node.ShortNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.Members;
+import dev.gyre.core.types.ClassCache;
 import dev.gyre.core.types.ClassModel;
 import dev.gyre.core.types.Footprint;
 import java.lang.reflect.Modifier;
@@ -98,7 +99,7 @@ final class Catalog {
             DecimalNode.class);
 
     /** Cached because reflection is slow, and a simulation starts thousands of nodes. */
-    private static final ClassValue<List<Class<?>>> DECLARED = new ClassValue<>() {
+    private static final ClassCache<List<Class<?>>> DECLARED = new ClassCache<>() {
         @Override
         protected List<Class<?>> computeValue(Class<?> root) {
             Set<Class<?>> found = new LinkedHashSet<>();

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.gyre.core.codec.Json;
+import dev.gyre.core.types.ClassCache;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -18,7 +19,7 @@ final class Coercions {
     private static final Set<Class<?>> INTEGERS = Set.of(Short.class, Integer.class, Long.class, BigInteger.class);
     private static final Pattern PADDED_INTEGER = Pattern.compile("\\+\\d+|-?0\\d+|-0");
 
-    private static final ClassValue<Boolean> HAS_ONLY_NAMES = new ClassValue<>() {
+    private static final ClassCache<Boolean> HAS_ONLY_NAMES = new ClassCache<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
             return Arrays.stream(type.getDeclaredMethods()).noneMatch(it -> it.isAnnotationPresent(JsonCreator.class))

@@ -10,6 +10,7 @@ import dev.gyre.core.codec.Members;
 import dev.gyre.core.codec.RenamedField;
 import dev.gyre.core.codec.StoredValues;
 import dev.gyre.core.codec.TrustedJson;
+import dev.gyre.core.types.ClassCache;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Base64;
@@ -46,7 +47,7 @@ public final class EntryFields {
     /** Four digits of Base64 and a dot. A new name is mistaken for a given old one once in 16 million cases. */
     private static final int HASH_CHARS = 5;
 
-    private static final ClassValue<EntryFields> OF_CLASS = new ClassValue<>() {
+    private static final ClassCache<EntryFields> OF_CLASS = new ClassCache<>() {
         @Override
         protected EntryFields computeValue(Class<?> type) {
             return new EntryFields(Json.MAPPER.constructType(type));

@@ -14,6 +14,7 @@ import dev.gyre.core.codec.PayloadType;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.codec.TrustedJson;
 import dev.gyre.core.codec.ValueGate;
+import dev.gyre.core.types.ClassCache;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigDecimal;
@@ -44,7 +45,7 @@ public final class JsonRecords<R> {
     private static final byte[] PREFIX = "{\"type\":\"".getBytes(StandardCharsets.US_ASCII);
 
     /** Whether Jackson writes a record as just its fields, so that they can be streamed behind the type. */
-    private static final ClassValue<Boolean> IS_STREAMED = new ClassValue<>() {
+    private static final ClassCache<Boolean> IS_STREAMED = new ClassCache<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
             try {

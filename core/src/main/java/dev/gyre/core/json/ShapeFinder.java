@@ -12,6 +12,7 @@ import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.Members;
 import dev.gyre.core.codec.SealedTypes;
 import dev.gyre.core.codec.TrustedJson;
+import dev.gyre.core.types.ClassCache;
 import dev.gyre.core.types.ClassModel;
 import dev.gyre.core.types.Presence;
 import dev.gyre.core.types.Wrapper;
@@ -77,7 +78,7 @@ final class ShapeFinder {
     private static final List<Class<?>> NEVER_NULL =
             List.of(Optional.class, OptionalInt.class, OptionalLong.class, OptionalDouble.class);
 
-    private static final ClassValue<Boolean> IS_READABLE = new ClassValue<>() {
+    private static final ClassCache<Boolean> IS_READABLE = new ClassCache<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
             try {

@@ -1,6 +1,7 @@
 package dev.gyre.core.search;
 
 import dev.gyre.core.harness.StableDice;
+import dev.gyre.core.types.ClassCache;
 import dev.gyre.core.types.ClassModel;
 import dev.gyre.core.types.Origin;
 import java.lang.reflect.AccessibleObject;
@@ -32,7 +33,7 @@ final class StateShape {
     private static final long ABSENT = -1;
     private static final ClassModel.Cache MODELS = new ClassModel.Cache(AccessibleObject::trySetAccessible, true);
 
-    private static final ClassValue<Optional<ClassModel>> READABLE = new ClassValue<>() {
+    private static final ClassCache<Optional<ClassModel>> READABLE = new ClassCache<>() {
         @Override
         protected Optional<ClassModel> computeValue(Class<?> type) {
             if (Origin.of(type) != Origin.USER || type.isHidden() || type.isArray()) {
@@ -47,7 +48,7 @@ final class StateShape {
     };
 
     /** The JDK's other nested collections are views, whose size may be out of date, or be computed by the application. */
-    private static final ClassValue<Boolean> HAS_OWN_SIZE = new ClassValue<>() {
+    private static final ClassCache<Boolean> HAS_OWN_SIZE = new ClassCache<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
             return ClassModel.isJdk(type)

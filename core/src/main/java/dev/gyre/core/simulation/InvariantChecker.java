@@ -1,6 +1,7 @@
 package dev.gyre.core.simulation;
 
 import dev.gyre.core.audit.Observations;
+import dev.gyre.core.types.ClassCache;
 import dev.gyre.core.types.ClassModel;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * is not thread-safe.
  */
 final class InvariantChecker {
-    private static final ClassValue<Optional<Invariants<?>>> DECLARED = new ClassValue<>() {
+    private static final ClassCache<Optional<Invariants<?>>> DECLARED = new ClassCache<>() {
         @Override
         protected Optional<Invariants<?>> computeValue(Class<?> type) {
             return Invariants.declaredIn(type);

@@ -1,6 +1,7 @@
 package dev.gyre.core.simulation;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.gyre.core.types.ClassCache;
 import dev.gyre.core.types.ClassModel;
 import dev.gyre.core.types.CollectionKind;
 import dev.gyre.core.types.Copier;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class PayloadCopy extends Copier {
     private static final ClassModel.Cache MODELS = new ClassModel.Cache(AccessibleObject::trySetAccessible, true);
 
-    private static final ClassValue<Optional<ClassModel>> COPIED = new ClassValue<>() {
+    private static final ClassCache<Optional<ClassModel>> COPIED = new ClassCache<>() {
         @Override
         protected Optional<ClassModel> computeValue(Class<?> type) {
             if (ClassModel.isJdk(type) || type.isHidden() || type.isArray()) {

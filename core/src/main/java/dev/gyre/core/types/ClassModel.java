@@ -43,7 +43,7 @@ public final class ClassModel implements Composite {
     }
 
     /** The models of classes, as one module can access them. */
-    public static final class Cache extends ClassValue<ClassModel> {
+    public static final class Cache extends ClassCache<ClassModel> {
         private final Predicate<AccessibleObject> opener;
         private final boolean includesTransients;
 
@@ -68,7 +68,7 @@ public final class ClassModel implements Composite {
     private static final Set<String> SERIALIZATION_HOOKS =
             Set.of("writeObject", "readObject", "writeReplace", "readResolve");
 
-    private static final ClassValue<Constructor<?>> ALLOCATORS = new ClassValue<>() {
+    private static final ClassCache<Constructor<?>> ALLOCATORS = new ClassCache<>() {
         @Override
         protected Constructor<?> computeValue(Class<?> type) {
             try {

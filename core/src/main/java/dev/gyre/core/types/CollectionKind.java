@@ -143,7 +143,7 @@ public enum CollectionKind {
     /** The size of a hash table that was created without a capacity. */
     public static final int INITIAL_CAPACITY = 16;
 
-    private static final ClassValue<@Nullable CollectionKind> BY_CLASS = new ClassValue<>() {
+    private static final ClassCache<@Nullable CollectionKind> BY_CLASS = new ClassCache<>() {
         @Override
         protected @Nullable CollectionKind computeValue(Class<?> type) {
             for (var kind : values()) {
@@ -174,7 +174,7 @@ public enum CollectionKind {
         }
     };
 
-    private static final ClassValue<Boolean> FIXED = new ClassValue<>() {
+    private static final ClassCache<Boolean> FIXED = new ClassCache<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
             return type.getName()

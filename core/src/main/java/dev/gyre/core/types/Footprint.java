@@ -49,14 +49,14 @@ public final class Footprint {
         }
     }
 
-    private static final ClassValue<Structure> STRUCTURES = new ClassValue<>() {
+    private static final ClassCache<Structure> STRUCTURES = new ClassCache<>() {
         @Override
         protected Structure computeValue(Class<?> type) {
             return structureOf(type);
         }
     };
 
-    private static final ClassValue<Integer> NAME_BYTES = new ClassValue<>() {
+    private static final ClassCache<Integer> NAME_BYTES = new ClassCache<>() {
         @Override
         protected Integer computeValue(Class<?> type) {
             return ClassModel.instanceFields(type)

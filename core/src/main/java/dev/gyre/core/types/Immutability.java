@@ -37,14 +37,14 @@ public final class Immutability {
     private static final Class<?> FIXED_SHORT_LIST = List.of(0).getClass();
     private static final Class<?> FIXED_LIST = List.of(0, 1, 2).getClass();
 
-    private static final ClassValue<Boolean> BY_COMPONENTS = new ClassValue<>() {
+    private static final ClassCache<Boolean> BY_COMPONENTS = new ClassCache<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
             return hasImmutableComponents(type, List.of());
         }
     };
 
-    private static final ClassValue<Boolean> BY_FIELDS = new ClassValue<>() {
+    private static final ClassCache<Boolean> BY_FIELDS = new ClassCache<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
             return hasImmutableFields(type, List.of());

@@ -17,7 +17,7 @@ public enum Origin {
             "dev.gyre.replica.Replica",
             "dev.gyre.stream.LocalJob");
 
-    private static final ClassValue<Origin> ORIGINS = new ClassValue<>() {
+    private static final ClassCache<Origin> ORIGINS = new ClassCache<>() {
         @Override
         protected Origin computeValue(Class<?> type) {
             var loader = type.getClassLoader();

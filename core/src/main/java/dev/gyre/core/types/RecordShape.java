@@ -27,7 +27,7 @@ public final class RecordShape implements Composite {
     private final boolean isOpen;
 
     /** The shapes of record classes, as one module can access them. */
-    public static final class Cache extends ClassValue<RecordShape> {
+    public static final class Cache extends ClassCache<RecordShape> {
         private final Predicate<AccessibleObject> opener;
 
         /**

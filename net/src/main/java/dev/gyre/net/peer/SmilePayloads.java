@@ -19,6 +19,7 @@ import dev.gyre.core.codec.MalformedPayload;
 import dev.gyre.core.codec.PayloadType;
 import dev.gyre.core.codec.TrustedJson;
 import dev.gyre.core.json.WireFeature;
+import dev.gyre.core.types.ClassCache;
 import io.netty.buffer.ByteBufOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -47,7 +48,7 @@ final class SmilePayloads {
             .streamReadConstraints(TrustedJson.NO_LIMITS)
             .build();
 
-    private static final ClassValue<ObjectReader> READERS = new ClassValue<>() {
+    private static final ClassCache<ObjectReader> READERS = new ClassCache<>() {
         @Override
         protected ObjectReader computeValue(Class<?> type) {
             return Json.MAPPER.readerFor(type);
@@ -108,7 +109,7 @@ final class SmilePayloads {
         return type.payloadClass().cast(payload);
     }
 
-    private static final class Writers extends ClassValue<ObjectWriter> {
+    private static final class Writers extends ClassCache<ObjectWriter> {
         private final ObjectWriter base;
 
         Writers(ObjectWriter base) {

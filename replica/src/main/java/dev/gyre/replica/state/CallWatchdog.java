@@ -7,7 +7,8 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,7 +31,13 @@ final class CallWatchdog {
     /** The groups of a node share its threads, and so their watchdogs. */
     private static final ThreadLocal<CallWatchdog> OF_THREAD = ThreadLocal.withInitial(CallWatchdog::new);
 
-    private static final ExecutorService ISOLATED = Executors.newCachedThreadPool(
+    /** A thread ends after a second without a call, so that none remains long after the last replica has stopped. */
+    private static final ExecutorService ISOLATED = new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            1,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
             Thread.ofPlatform().name("gyre-isolated-call-", 0).daemon().factory());
 
     /** The group whose call is being watched. */

@@ -7,6 +7,7 @@ import dev.gyre.core.codec.RenamedField;
 import dev.gyre.core.codec.ValueGate;
 import dev.gyre.core.json.EntryFields;
 import dev.gyre.core.log.SafeLogger;
+import dev.gyre.core.types.ClassCache;
 import dev.gyre.raft.engine.Attempt;
 import dev.gyre.raft.storage.EntryCodec;
 import dev.gyre.replica.Machine;
@@ -37,7 +38,7 @@ public record Codecs<C, R>(
     private static final Logger log = SafeLogger.of(Codecs.class);
 
     /** Whether the log has a warning about a changed value of a class. */
-    private static final ClassValue<AtomicBoolean> IS_REPORTED = new ClassValue<>() {
+    private static final ClassCache<AtomicBoolean> IS_REPORTED = new ClassCache<>() {
         @Override
         protected AtomicBoolean computeValue(Class<?> type) {
             return new AtomicBoolean();

@@ -2,6 +2,7 @@ package dev.gyre.replica.state;
 
 import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
+import dev.gyre.core.types.ClassCache;
 import dev.gyre.replica.Since;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
@@ -38,7 +39,7 @@ public record Declarations(int version, Optional<Role> role, Optional<Role> inne
      */
     private record OfClass(Declarations own, List<Field> fields, boolean isJdk) {}
 
-    private static final ClassValue<OfClass> CLASSES = new ClassValue<>() {
+    private static final ClassCache<OfClass> CLASSES = new ClassCache<>() {
         @Override
         protected OfClass computeValue(Class<?> type) {
             var fields = fieldsOf(type)

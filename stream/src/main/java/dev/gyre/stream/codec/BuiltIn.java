@@ -1,5 +1,6 @@
 package dev.gyre.stream.codec;
 
+import dev.gyre.core.types.ClassCache;
 import dev.gyre.core.types.ClassModel;
 import dev.gyre.core.types.CollectionKind;
 import dev.gyre.core.types.CollectionProbes;
@@ -55,7 +56,7 @@ enum BuiltIn {
             AbstractMap.SimpleEntry.class,
             AbstractMap.SimpleImmutableEntry.class);
 
-    private static final ClassValue<BuiltIn> FAMILIES = new ClassValue<>() {
+    private static final ClassCache<BuiltIn> FAMILIES = new ClassCache<>() {
         @Override
         protected BuiltIn computeValue(Class<?> type) {
             if (scalars().anyMatch(type::equals)) {

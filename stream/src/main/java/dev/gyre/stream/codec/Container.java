@@ -1,5 +1,6 @@
 package dev.gyre.stream.codec;
 
+import dev.gyre.core.types.ClassCache;
 import dev.gyre.core.types.CollectionKind;
 import dev.gyre.core.types.CollectionProbes;
 import java.util.Collection;
@@ -49,7 +50,7 @@ record Container(int number, CollectionKind kind) {
 
     private static final Container ACCESS_ORDER = ALL.get(KINDS.indexOf(CollectionKind.ACCESS_ORDERED_MAP));
 
-    private static final ClassValue<@Nullable Container> BY_CLASS = new ClassValue<>() {
+    private static final ClassCache<@Nullable Container> BY_CLASS = new ClassCache<>() {
         @Override
         protected @Nullable Container computeValue(Class<?> type) {
             int number = KINDS.indexOf(CollectionKind.replacing(type));

@@ -1,5 +1,6 @@
 package dev.gyre.stream.codec;
 
+import dev.gyre.core.types.ClassCache;
 import dev.gyre.core.types.ClassModel;
 import dev.gyre.core.types.Immutability;
 import dev.gyre.core.types.Parts;
@@ -25,7 +26,7 @@ final class RegisteredRecord implements RegisteredType {
     /** Code that changes a record's values changes nearly all of them, so only the first records are tried. */
     private static final int VERIFIED_RECORDS = 1_000;
 
-    private static final ClassValue<Optional<RegisteredRecord>> UNREGISTERED = new ClassValue<>() {
+    private static final ClassCache<Optional<RegisteredRecord>> UNREGISTERED = new ClassCache<>() {
         @Override
         protected Optional<RegisteredRecord> computeValue(Class<?> type) {
             try {

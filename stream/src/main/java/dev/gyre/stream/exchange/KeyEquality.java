@@ -1,5 +1,6 @@
 package dev.gyre.stream.exchange;
 
+import dev.gyre.core.types.ClassCache;
 import dev.gyre.stream.types.RecordShapes;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
@@ -36,7 +37,7 @@ final class KeyEquality {
     /** The number of recent keys that are kept for a class with its own {@code equals}; a power of two. */
     private static final int RECENT_KEYS = 4096;
 
-    private static final ClassValue<KeyEquality> BY_CLASS = new ClassValue<>() {
+    private static final ClassCache<KeyEquality> BY_CLASS = new ClassCache<>() {
         @Override
         protected KeyEquality computeValue(Class<?> type) {
             return new KeyEquality(type);

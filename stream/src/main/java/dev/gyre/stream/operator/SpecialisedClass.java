@@ -1,5 +1,6 @@
 package dev.gyre.stream.operator;
 
+import dev.gyre.core.types.ClassCache;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Constructor;
@@ -32,13 +33,13 @@ import java.util.function.Function;
 public final class SpecialisedClass {
     private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
 
-    private static final ClassValue<SpecialisedClass> BY_ORIGINAL = lazily(SpecialisedClass::new);
+    private static final ClassCache<SpecialisedClass> BY_ORIGINAL = lazily(SpecialisedClass::new);
 
     private final Class<?> original;
     private final byte[] classFile;
 
     /** The copies by the classes of the next operator and of the function. They keep neither from being unloaded. */
-    private final ClassValue<ClassValue<Constructor<?>>> copies;
+    private final ClassCache<ClassCache<Constructor<?>>> copies;
 
     private SpecialisedClass(Class<?> original) {
         this.original = original;
@@ -50,8 +51,8 @@ public final class SpecialisedClass {
         this.copies = lazily(next -> lazily(function -> define().getConstructors()[0]));
     }
 
-    private static <T> ClassValue<T> lazily(Function<Class<?>, T> compute) {
-        return new ClassValue<>() {
+    private static <T> ClassCache<T> lazily(Function<Class<?>, T> compute) {
+        return new ClassCache<>() {
             @Override
             protected T computeValue(Class<?> type) {
                 return compute.apply(type);

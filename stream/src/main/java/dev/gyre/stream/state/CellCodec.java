@@ -2,6 +2,7 @@ package dev.gyre.stream.state;
 
 import static java.lang.invoke.MethodType.methodType;
 
+import dev.gyre.core.types.ClassCache;
 import dev.gyre.stream.types.RecordShapes;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandleProxies;
@@ -29,7 +30,7 @@ record CellCodec(Class<?> type, int width, BiConsumer<Object, long[]> packer, Fu
 
     private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
 
-    private static final ClassValue<CellCodec> BY_CLASS = new ClassValue<>() {
+    private static final ClassCache<CellCodec> BY_CLASS = new ClassCache<>() {
         @Override
         protected CellCodec computeValue(Class<?> type) {
             if (type == Long.class) {

@@ -1,5 +1,6 @@
 package dev.gyre.stream.types;
 
+import dev.gyre.core.types.ClassCache;
 import dev.gyre.core.types.ClassModel;
 import dev.gyre.core.types.Composite;
 import dev.gyre.core.types.RecordShape;
@@ -10,7 +11,7 @@ public final class RecordShapes {
     private static final RecordShape.Cache CACHE = new RecordShape.Cache(AccessibleObject::trySetAccessible);
     private static final ClassModel.Cache MODELS = new ClassModel.Cache(AccessibleObject::trySetAccessible, false);
 
-    private static final ClassValue<Boolean> IS_TUPLE = new ClassValue<>() {
+    private static final ClassCache<Boolean> IS_TUPLE = new ClassCache<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
             return type.isRecord() || (!ClassModel.isJdk(type) && modelOf(type).isRecordLike());

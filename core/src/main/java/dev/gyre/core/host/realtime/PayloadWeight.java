@@ -2,6 +2,7 @@ package dev.gyre.core.host.realtime;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import dev.gyre.core.types.ClassCache;
 import dev.gyre.core.types.RecordShape;
 import java.lang.reflect.Array;
 import java.nio.ByteBuffer;
@@ -41,7 +42,7 @@ public final class PayloadWeight {
     /** Limits the recursion, since payloads are rarely deeper and may be cyclic. */
     private static final int MAX_DEPTH = 5;
 
-    private static final ClassValue<Shape> SHAPES = new ClassValue<>() {
+    private static final ClassCache<Shape> SHAPES = new ClassCache<>() {
         @Override
         protected Shape computeValue(Class<?> type) {
             return new Shape(type);
