@@ -31,6 +31,19 @@
       <groupId>dev.gyre</groupId>
       <artifactId>gyre-rocksdb</artifactId>
       <scope>test</scope>
+      <!-- Flink's build of RocksDB has the same class names, and a cluster loads those first. -->
+      <exclusions>
+        <exclusion>
+          <groupId>org.rocksdb</groupId>
+          <artifactId>rocksdbjni</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.flink</groupId>
+      <artifactId>flink-statebackend-rocksdb</artifactId>
+      <version>${flink.version}</version>
+      <scope>test</scope>
     </dependency>
     <!-- A cluster has Flink's classes, and a job's jar must not contain them. -->
     <dependency>
@@ -79,8 +92,12 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The parent's options, plus the packages that Flink's start scripts open for its serializer. -->
-          <argLine>-XX:+EnableDynamicAgentLoading -XX:-PrintWarnings -Xmx1g ${test.jit} --add-opens=java.base/java.lang=ALL-UNNAMED</argLine>
+          <!-- The parent's options, plus the packages that Flink's start scripts open for its serializer and its client. -->
+          <argLine>-XX:+EnableDynamicAgentLoading -XX:-PrintWarnings -Xmx1g ${test.jit} --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED</argLine>
+          <systemPropertyVariables>
+            <!-- The library of gyre-rocksdb, for a job that starts in a process without Flink. -->
+            <gyre.rocksdbjni>${settings.localRepository}/org/rocksdb/rocksdbjni/${rocksdb.version}/rocksdbjni-${rocksdb.version}.jar</gyre.rocksdbjni>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>
