@@ -24,7 +24,7 @@ class FlinkMetaspaceTest {
     /** The submissions that load the classes of Flink itself. */
     private static final int WARM_UP = Math.max(1, SUBMISSIONS / 10);
 
-    /** Less than the classes of a single job, which take about 5 MB. */
+    /** Less than the classes of a single job, which take about 10 MB in a task manager. */
     private static final long TOLERATED_BYTES = 3 << 20;
 
     /** Soft references are cleared at once. Otherwise they keep the classes of recent jobs until the metaspace is needed. */

@@ -52,6 +52,7 @@ final class FlinkProcesses implements AutoCloseable {
     /** The settings that do not depend on ports and folders. The sizes are those that Flink's start scripts would pass. */
     private static final String SETTINGS = """
             heartbeat.interval: 500 ms
+            heartbeat.timeout: 15 s
             rest.retry.delay: 200 ms
             web.refresh-interval: 100 ms
             rest.retry.max-attempts: 300

@@ -77,7 +77,7 @@ public record LargeStateJob(String folder, int items) implements JobDefinition {
     /** Returns the bytes that a round mixes into an item. */
     static byte[] noise(int round, int item) {
         var bytes = new byte[ITEM_BYTES];
-        new SplittableRandom((long) round << 32 | item).nextBytes(bytes);
+        new SplittableRandom(((long) round << 32) | item).nextBytes(bytes);
         return bytes;
     }
 
