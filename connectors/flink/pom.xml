@@ -115,8 +115,12 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The parent's options, plus the packages that Flink's start scripts open for its serializer. -->
-          <argLine>-XX:+EnableDynamicAgentLoading -XX:-PrintWarnings -Xmx1g ${test.jit} --add-opens=java.base/java.lang=ALL-UNNAMED</argLine>
+          <!-- The parent's options, plus the packages that Flink's start scripts open for its serializer and its client. -->
+          <argLine>-XX:+EnableDynamicAgentLoading -XX:-PrintWarnings -Xmx1g ${test.jit} --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED</argLine>
+          <systemPropertyVariables>
+            <!-- The library of gyre-rocksdb, for a job that starts in a process without Flink. -->
+            <gyre.rocksdbjni>${settings.localRepository}/org/rocksdb/rocksdbjni/${rocksdb.version}/rocksdbjni-${rocksdb.version}.jar</gyre.rocksdbjni>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>
