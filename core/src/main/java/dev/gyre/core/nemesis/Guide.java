@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Faults without pause would leave nothing to corrupt, and nobody to see the damage. So a run consists of episodes
  * with a limited number of strikes, and the next begins when clients have been served again. A settled cluster does
  * nothing unusual, so an episode may begin by deposing the leader, or with a swing of the {@link Seesaw}.
+ *
+ * <p>If the nodes communicate only to serve requests, some runs have a {@link Straggler} instead of rules and episodes.
  */
 final class Guide {
     /** The time after which faults begin although no client has been served. */
@@ -57,7 +59,9 @@ final class Guide {
     private final Map<String, FaultSwitch> faults;
     private final Sequence timeout;
     private final Focus promptFocus;
+    private final Optional<RandomGenerator> stragglerRandom;
     private @Nullable Seesaw seesaw;
+    private @Nullable Straggler straggler;
     private boolean hasDrawn;
     private int strikesPerEpisode;
     private int repliesPerEpisode;
@@ -70,18 +74,21 @@ final class Guide {
      * Creates a guide that does nothing until it is started.
      *
      * @param faults faults that {@linkplain Faults#canBeGuided can be guided}, by name
+     * @param stragglerRandom the numbers of a {@link Straggler}, or empty if the run must not have one
      * @param prompt makes clients send requests to a node soon
      */
     Guide(
             FaultTarget target,
             Map<String, FaultSwitch> faults,
             RandomGenerator random,
+            Optional<RandomGenerator> stragglerRandom,
             BooleanSupplier hasMajority,
             Consumer<String> prompt) {
         this.target = target;
         this.agenda = target.agenda();
         this.faults = faults;
         this.random = random;
+        this.stragglerRandom = stragglerRandom;
         this.hasMajority = hasMajority;
         this.prompt = random.nextInt(RUNS_PER_CROWD) == 1 ? crowd(target.nodes(), prompt) : prompt;
         finder = new MomentFinder(agenda, target.nodes(), this::consider);
@@ -104,6 +111,14 @@ final class Guide {
 
     private void drawRules() {
         hasDrawn = true;
+        straggler = stragglerRandom
+                .filter(numbers -> !finder.hasOwnTraffic())
+                .flatMap(numbers -> Straggler.draw(target, faults, numbers, prompt))
+                .orElse(null);
+        if (straggler != null) {
+            seesaw = null;
+            return;
+        }
         // Nodes with traffic of their own mostly have quorums. Others may just as well be shards.
         boolean swings = faults.containsKey(Faults.PARTITION)
                 && target.nodes().size() > 2
@@ -165,11 +180,14 @@ final class Guide {
         if (!hasDrawn) {
             drawRules();
         }
+        if (straggler != null) {
+            return;
+        }
         strikesLeft = strikesPerEpisode;
         repliesLeft = 1 + random.nextInt(repliesPerEpisode);
         timeout.clear().after(EPISODE_MAX_NANOS, () -> unsettle(leader()));
         if (seesaw != null) {
-            pay();
+            pay(1);
             seesaw.swing(node);
         } else if (finder.hasOwnTraffic() || random.nextInt(4) == 0) {
             var able = rules.stream().filter(rule -> rule.deposing.isPresent()).toList();
@@ -188,7 +206,11 @@ final class Guide {
         if (isStopped || paidUntilNanos > agenda.nowNanos() + BURST_NANOS) {
             return;
         }
-        if (moment.hasServed() && --repliesLeft == 0) {
+        if (straggler != null) {
+            if (straggler.strikes(moment)) {
+                pay(1 + Straggler.PROMPTS);
+            }
+        } else if (moment.hasServed() && --repliesLeft == 0) {
             unsettle(random.nextBoolean() ? leader() : moment.node());
         } else if (seesaw != null && seesaw.selects(moment)) {
             unsettle(moment.node());
@@ -202,8 +224,8 @@ final class Guide {
         }
     }
 
-    private void pay() {
-        paidUntilNanos = Math.max(paidUntilNanos, agenda.nowNanos()) + STRIKE_COST_NANOS;
+    private void pay(int strikes) {
+        paidUntilNanos = Math.max(paidUntilNanos, agenda.nowNanos()) + strikes * STRIKE_COST_NANOS;
     }
 
     /** Heals faults early if they leave no majority, since nothing would happen then. The latest is the last to go. */
@@ -264,7 +286,7 @@ final class Guide {
                 return;
             }
             strikesLeft--;
-            pay();
+            pay(1);
             prompt.accept(node);
             Runnable begin = () -> {
                 target.activity().struck(node);

@@ -108,14 +108,17 @@ public final class Nemesis {
     /**
      * Starts some kinds of faults. A guide times those that it can aim, and the others have their schedules.
      *
+     * @param mayStraggle whether the guide may use a {@link Straggler}
      * @param prompt makes clients send requests to a node soon, if the test allows that
      */
-    public void startGuided(Collection<FaultType> faults, RandomStreams random, Consumer<String> prompt) {
+    public void startGuided(
+            Collection<FaultType> faults, RandomStreams random, boolean mayStraggle, Consumer<String> prompt) {
         healInOrderOf(faults);
         var aimed = new TreeMap<String, FaultSwitch>(injectors);
         aimed.keySet().removeIf(name -> !Faults.canBeGuided(name));
         start(faults.stream().filter(fault -> !aimed.containsKey(fault.name())).toList(), random);
-        var started = new Guide(target, aimed, random.fork("guide"), () -> hasMajority, prompt);
+        var stragglerRandom = mayStraggle ? Optional.of(random.fork("straggler")) : Optional.<RandomGenerator>empty();
+        var started = new Guide(target, aimed, random.fork("guide"), stragglerRandom, () -> hasMajority, prompt);
         guide = Optional.of(started);
         started.start();
         for (var branch : random.lineage().branches()) {

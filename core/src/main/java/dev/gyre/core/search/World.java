@@ -151,7 +151,8 @@ public record World(
         return guided(random, new Pace(pace.load, streams.lineage().lastBranchNanos() / 1e9 + pace.seconds));
     }
 
-    private static boolean isEarly(RandomStreams streams) {
+    /** Returns whether a seed is among those with which most sweeps end. They are too few to spend any on rare coincidences. */
+    public static boolean isEarly(RandomStreams streams) {
         return streams.lineage().root() >= 0 && streams.lineage().root() <= EARLY_SEEDS;
     }
 

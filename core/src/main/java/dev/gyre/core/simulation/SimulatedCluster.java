@@ -8,6 +8,7 @@ import dev.gyre.core.nemesis.FaultType;
 import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.nemesis.Nemesis;
 import dev.gyre.core.nemesis.ScheduledFault;
+import dev.gyre.core.search.World;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -319,7 +320,7 @@ final class SimulatedCluster implements FaultTarget {
         } else {
             nemesis.staggerStarts();
             if (world.isGuided()) {
-                nemesis.startGuided(kinds, streams, node -> {});
+                nemesis.startGuided(kinds, streams, !World.isEarly(streams), node -> {});
             } else {
                 nemesis.start(kinds, streams);
             }

@@ -119,6 +119,48 @@ class GuidedSearchTest {
     }
 
     @Test
+    void participantRestartsWhileTheRestOfItsExchangeIsHeldBack() {
+        var shards = Simulation.<Msg, Msg>of(Msg.class, node -> (event, network) -> {
+                    if (event instanceof Event.Received(var message) && message.payload() instanceof Msg.Beat) {
+                        network.broadcast(new Msg.Vote());
+                        network.reply(message.request(), new Msg.Vote());
+                    }
+                })
+                .nodes(3)
+                .nemesis("clog", "kill")
+                .chaos(Duration.ofSeconds(6))
+                .settle(Duration.ZERO);
+
+        assertThat(LongStream.rangeClosed(101, 160)).anyMatch(seed -> restartsDuringEachClog(shards, seed));
+        assertThat(LongStream.rangeClosed(1, 60)).noneMatch(seed -> restartsDuringEachClog(shards, seed));
+    }
+
+    /** Returns whether a run has many clogs, each of one link and with one restart. */
+    private static boolean restartsDuringEachClog(Simulation<Msg, Msg> shards, long seed) {
+        Scenario<Msg> requests = run -> {
+            var client = run.client();
+            run.every(Duration.ofMillis(100), () -> {
+                var unused = client.call(run.anyNode(), new Msg.Beat(), Duration.ofSeconds(1));
+            });
+        };
+        var attempt = new ScenarioRunner<>(shards, requests)
+                .attempt(new RandomStreams(seed), Optional.empty(), RunLog.plain());
+        assertThat(attempt.failure()).isEmpty();
+        var faults = attempt.script().faults();
+        var clogs = faults.stream()
+                .filter(fault -> fault.fault().equals("clog") && fault.untilNanos() != ScheduledFault.END)
+                .toList();
+        return clogs.size() >= 8
+                && clogs.stream()
+                        .allMatch(clog -> clog.what().size() == 1
+                                && faults.stream()
+                                                .filter(kill -> clog.fromNanos() < kill.fromNanos()
+                                                        && kill.untilNanos() < clog.untilNanos())
+                                                .count()
+                                        == 1);
+    }
+
+    @Test
     void everyGuidedRunHasFaultsAndOnlyAllowedOnes() {
         cluster.nemesis("loss", "pause");
         assertThat(guidedSeeds(10))

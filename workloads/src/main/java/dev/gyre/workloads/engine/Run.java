@@ -6,6 +6,7 @@ import dev.gyre.core.nemesis.FaultType;
 import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.nemesis.Nemesis;
 import dev.gyre.core.search.Edition;
+import dev.gyre.core.search.World;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.workloads.operator.Operator;
@@ -246,10 +247,11 @@ public final class Run<I, O> {
             nemesis.follow(schedule.get().faults(), name -> forRun(OperatorFaults.named(name)));
             return;
         }
+        boolean mayStraggle = plan.conditions().edition() == Edition.CURRENT && !World.isEarly(plan.random());
         switch (plan.faults().guidance()) {
             case NONE -> nemesis.start(kinds, plan.random());
-            case FAULTS -> nemesis.startGuided(kinds, plan.random(), node -> {});
-            case FAULTS_AND_REQUESTS -> nemesis.startGuided(kinds, plan.random(), operations::prompt);
+            case FAULTS -> nemesis.startGuided(kinds, plan.random(), mayStraggle, node -> {});
+            case FAULTS_AND_REQUESTS -> nemesis.startGuided(kinds, plan.random(), mayStraggle, operations::prompt);
         }
     }
 
