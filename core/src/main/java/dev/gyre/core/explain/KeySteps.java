@@ -16,8 +16,8 @@ import java.util.function.Predicate;
  * Picks the few steps that explain the failure of a shrunk run.
  *
  * <p>First comes the outline of the run: the failure, the replies that it contradicts, the last steps whose messages or
- * writes were later undone, the last that undid a write or acted on a duplicate, and the last faults and restarts. The
- * other steps come from the causal past since the first fault, without heartbeats, and are picked for being unusual.
+ * writes were later undone, the last that undid a write or acted on a duplicate, the last faults and restarts, and
+ * each node's first reaction to the last fault. The other steps come from the causal past since the first fault, without heartbeats, and are picked for being unusual.
  * Each thing that a step does in response to its kind of event, such as changing a field or sending from a line, counts
  * 1/n if n steps do it, and nothing once a picked step shows it. So the report covers as many paths through the code as
  * it can, the rarest first, each with its latest example. Earlier steps and repetitions get the room that is left.
@@ -27,6 +27,9 @@ final class KeySteps {
 
     /** The number of faults, of restarts and of unnamed operations in the outline. A shrunk run seldom has more. */
     private static final int OUTLINE_MAX = 4;
+
+    /** The number of nodes whose reaction to the last fault is in the outline. That is a majority of five. */
+    private static final int REACTIONS_MAX = 3;
 
     /** The steps up to the failure, the latest first. */
     private final List<Step> steps;
@@ -87,6 +90,32 @@ final class KeySteps {
                 step -> step.kind == Step.Kind.RESTART
                         && past.get(step.number)
                         && !habits.essential(step).isEmpty());
+        pickReactions(past);
+    }
+
+    /**
+     * Picks, for each node, the first message from a peer that replaces or removes one of its values after the last fault. A
+     * shrunk run passes without that fault, so this is where a node begins to act on what it has missed or forgotten, even if
+     * the step looks usual. Steps that only add a value mostly count acknowledgements.
+     */
+    private void pickReactions(BitSet past) {
+        int lastFault = steps.stream()
+                .filter(step -> step.kind == Step.Kind.FAULT)
+                .mapToInt(step -> step.number)
+                .findFirst()
+                .orElse(Integer.MAX_VALUE);
+        var firsts = new LinkedHashMap<String, Step>();
+        for (var step : steps.reversed()) {
+            if (step.number > lastFault
+                    && past.get(step.number)
+                    && step.received != null
+                    && !step.received.isFromClient()
+                    && !habits.isRoutine(step)
+                    && habits.essential(step).stream().anyMatch(change -> change.before() != null)) {
+                firsts.putIfAbsent(step.node, step);
+            }
+        }
+        firsts.values().stream().limit(REACTIONS_MAX).forEach(picked::add);
     }
 
     private void pickLast(int count, Predicate<Step> condition) {

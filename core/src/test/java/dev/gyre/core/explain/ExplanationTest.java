@@ -266,6 +266,23 @@ class ExplanationTest {
     }
 
     @Test
+    void firstMessageThatChangesANodeAfterTheLastFaultIsShownAlthoughItLooksUsual() {
+        var run = new ScriptedRun(3);
+        run.recorder.note("earlier fault");
+        run.deliver(run.send("n0", "n1", "vote", Map.of()), store -> store.values.put(1, "a"));
+        run.recorder.note("last fault");
+        run.deliver(run.send("n0", "n1", "ping", Map.of()), store -> store.values.put(2, "a"));
+        var first = run.deliver(run.send("n0", "n1", "vote", Map.of()), store -> store.values.put(1, "b"));
+        run.deliver(run.send("n0", "n1", "vote", Map.of()), store -> store.values.put(1, "c"));
+        for (char name = 'a'; name <= 'z'; name++) {
+            run.deliver(run.send("n0", "n1", "type_" + name, Map.of()), store -> store.log.add("entry"));
+        }
+        run.read("n1", 7);
+
+        assertThat(shows(run, first)).isTrue();
+    }
+
+    @Test
     void entryOfTheVerdictsKeyComesFirstAndIsNotConfusedWithAnIndex() {
         var run = new ScriptedRun(2);
         run.step("n1", store -> {
