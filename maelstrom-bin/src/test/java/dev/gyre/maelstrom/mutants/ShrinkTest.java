@@ -2,6 +2,7 @@ package dev.gyre.maelstrom.mutants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.Event;
 import dev.gyre.core.harness.ShrinkBudget;
 import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.nemesis.ScheduledFault;
@@ -67,6 +68,39 @@ class ShrinkTest {
                     .isEqualTo(budget > 0);
             assertThat(runs).hasValue(budget);
         }
+    }
+
+    @Test
+    void shorterScriptThatCausesAStormIsNotKept() {
+        // The first node fails at a fixed time, and is very busy before that unless it has had four requests.
+        var program = new Program<EchoNode.Msg, String>(EchoNode.Msg.class, node -> {
+            var requests = new AtomicInteger();
+            if (node.nodeId().equals(node.nodeIds().getFirst())) {
+                node.timers().after(Duration.ofSeconds(4), "check");
+                node.timers().after(Duration.ofSeconds(5), "fail");
+            }
+            return (event, network) -> {
+                if (event instanceof Event.Received(var message)
+                        && message.payload() instanceof EchoNode.Msg.Echo(var text)) {
+                    requests.incrementAndGet();
+                    network.reply(message.request(), new EchoNode.Msg.EchoOk(text));
+                } else if (event instanceof Event.Signal(var signal) && signal.equals("fail")) {
+                    throw new IllegalStateException("broken");
+                } else if (requests.get() < 4) {
+                    node.timers().after(Duration.ofNanos(5_000), "check");
+                }
+            };
+        });
+        var subject = Bed.subject("echo", program, 2);
+        var withoutFaults = subject.run(Optional.empty()).script().withFaults(List.of());
+        var before = subject.run(Optional.of(withoutFaults));
+
+        var after = Shrunk.of(subject, before, Optional.empty(), runs(15))
+                .orElseThrow()
+                .after();
+
+        assertThat(before.steps()).isLessThan(10_000);
+        assertThat(after.steps()).isLessThan(before.steps());
     }
 
     @Test

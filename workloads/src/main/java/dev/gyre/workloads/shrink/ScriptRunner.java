@@ -60,6 +60,7 @@ public record ScriptRunner(
      * @param results its verdict
      * @param script the script that repeats it
      * @param nanos the virtual time that it took
+     * @param steps the number of its steps
      * @param sometimes the {@code sometimes} assertions of its nodes
      * @param observations its findings, its checks, and the faults that took effect
      * @param transcript its events, if they were asked for
@@ -71,6 +72,7 @@ public record ScriptRunner(
             Results results,
             Script script,
             long nanos,
+            long steps,
             Sometimes sometimes,
             Observations observations,
             Optional<Transcript> transcript,
@@ -95,7 +97,14 @@ public record ScriptRunner(
     /** Like {@link #run(Optional)}, with an observer. */
     public Outcome run(Optional<Script> script, RunObserver observer) {
         var subject = script.map(this::following).orElse(this);
-        return subject.check(subject.simulate(script, observer, false, false, Optional.empty()));
+        return subject.check(subject.simulate(script, observer, false, false, Optional.empty(), Long.MAX_VALUE));
+    }
+
+    /** Runs a script, and returns an empty result if it does not end in fewer than {@code stepsMax} steps. */
+    Optional<Outcome> runWithin(Script script, long stepsMax) {
+        var subject = following(script);
+        var run = subject.simulate(Optional.of(script), new RunObserver() {}, false, false, Optional.empty(), stepsMax);
+        return run.steps() < stepsMax ? Optional.of(subject.check(run)) : Optional.empty();
     }
 
     /** Repeats a failed run for its report. */
@@ -103,7 +112,8 @@ public record ScriptRunner(
         var subject = script.map(this::following).orElse(this);
         var recording = rerun.recorder().map(RecordingObserver::new);
         var observer = recording.isPresent() ? recording.get() : new RunObserver() {};
-        var outcome = subject.check(subject.simulate(script, observer, false, false, Optional.of(rerun)));
+        var outcome =
+                subject.check(subject.simulate(script, observer, false, false, Optional.of(rerun), Long.MAX_VALUE));
         recording.ifPresent(it -> it.ended(outcome.run()));
         return outcome;
     }
@@ -115,7 +125,7 @@ public record ScriptRunner(
 
     /** Runs the seed, and also finds its features for a search if {@code learns} is true. */
     public Outcome runSeed(boolean transcribes, boolean learns, RunObserver observer) {
-        return check(simulate(Optional.empty(), observer, transcribes, learns, Optional.empty()));
+        return check(simulate(Optional.empty(), observer, transcribes, learns, Optional.empty(), Long.MAX_VALUE));
     }
 
     /** Runs the seed with a transcript. */
@@ -124,9 +134,19 @@ public record ScriptRunner(
     }
 
     private Simulator.Simulated<?, ?> simulate(
-            Optional<Script> script, RunObserver observer, boolean transcribes, boolean learns, Optional<Rerun> rerun) {
+            Optional<Script> script,
+            RunObserver observer,
+            boolean transcribes,
+            boolean learns,
+            Optional<Rerun> rerun,
+            long stepsMax) {
         var controls = new Simulator.Controls(
-                script.map(Script::schedule), transcribes, learns, aborted -> onExit.applyAsInt(check(aborted)), rerun);
+                script.map(Script::schedule),
+                transcribes,
+                learns,
+                aborted -> onExit.applyAsInt(check(aborted)),
+                rerun,
+                stepsMax);
         var varied = plan.withRandom(rerun.map(plan.random()::varying).orElse(plan.random()));
         return Simulator.run(
                 varied, controls, Workloads.create(workload, options).orElseThrow(), program, observer);
@@ -138,6 +158,7 @@ public record ScriptRunner(
                 Results.ofSweep(run.result(), availability),
                 Script.of(plan, run.schedule()),
                 run.nanos(),
+                run.steps(),
                 run.sometimes(),
                 run.observations(),
                 run.transcript(),

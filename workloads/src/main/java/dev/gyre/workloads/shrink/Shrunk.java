@@ -29,6 +29,15 @@ public record Shrunk(Outcome before, Outcome after, FailedRun smallest, int runs
     private static final int PREFIX_GROWTH = 4;
 
     /**
+     * An attempt is given up after this many times the steps of the original run, plus {@link #SPARE_STEPS}. A shorter script
+     * can leave faulty nodes in a storm of messages, which would spend the budget and make a useless report.
+     */
+    private static final int COST_FACTOR = 4;
+
+    /** Allows a run that has failed at once to be compared with ones that reach their end. */
+    private static final int SPARE_STEPS = 100_000;
+
+    /**
      * Shrinks a run. Every attempt is taken from the budget, except that an earlier result is always checked.
      *
      * @param before the outcome of the run
@@ -37,7 +46,8 @@ public record Shrunk(Outcome before, Outcome after, FailedRun smallest, int runs
      */
     public static Optional<Shrunk> of(
             ScriptRunner subject, Outcome before, Optional<Script> earlier, ShrinkBudget budget) {
-        var attempts = new Attempts(subject, FailureSignature.of(before.results()));
+        var attempts = new Attempts(
+                subject, FailureSignature.of(before.results()), COST_FACTOR * before.steps() + SPARE_STEPS);
         if (attempts.signature.isEmpty()) {
             return Optional.empty();
         }
@@ -68,21 +78,21 @@ public record Shrunk(Outcome before, Outcome after, FailedRun smallest, int runs
     private static final class Attempts {
         final ScriptRunner subject;
         final Optional<FailureSignature> signature;
+        final long stepsMax;
 
         @Nullable Outcome lastFailure;
 
-        Attempts(ScriptRunner subject, Optional<FailureSignature> signature) {
+        Attempts(ScriptRunner subject, Optional<FailureSignature> signature, long stepsMax) {
             this.subject = subject;
             this.signature = signature;
+            this.stepsMax = stepsMax;
         }
 
         boolean reproduces(Script script) {
-            var outcome = subject.run(Optional.of(script));
-            boolean isSame = FailureSignature.of(outcome.results()).equals(signature);
-            if (isSame) {
-                lastFailure = outcome;
-            }
-            return isSame;
+            var failure = subject.runWithin(script, stepsMax)
+                    .filter(outcome -> FailureSignature.of(outcome.results()).equals(signature));
+            failure.ifPresent(outcome -> lastFailure = outcome);
+            return failure.isPresent();
         }
     }
 

@@ -24,6 +24,7 @@ import dev.gyre.workloads.spec.WorkloadSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
@@ -38,6 +39,7 @@ public final class Simulator {
      *
      * @param result everything that the run recorded
      * @param nanos the virtual time that it took
+     * @param steps the number of its steps, which is a measure of its cost
      * @param traceHash a hash of all its events, which depends only on the seed
      * @param schedule the faults and requests that occurred
      * @param sometimes the {@code sometimes} assertions of its nodes
@@ -49,6 +51,7 @@ public final class Simulator {
     public record Simulated<I, O>(
             RunResult<I, O> result,
             long nanos,
+            long steps,
             long traceHash,
             FaultAndRequestSchedule schedule,
             Sometimes sometimes,
@@ -66,13 +69,15 @@ public final class Simulator {
      * @param onExit called during the shutdown of the JVM with the aborted run in which a node called
      *     {@link System#exit}; returns the exit code
      * @param rerun the purpose of the run, if it repeats a failed one
+     * @param stepsMax the number of steps after which the run is aborted
      */
     public record Controls(
             Optional<FaultAndRequestSchedule> schedule,
             boolean transcribes,
             boolean learns,
             ToIntFunction<Simulated<?, ?>> onExit,
-            Optional<Rerun> rerun) {}
+            Optional<Rerun> rerun,
+            long stepsMax) {}
 
     /** Runs a plan to its end. */
     public static <I, O> Simulated<I, O> run(
@@ -94,7 +99,7 @@ public final class Simulator {
             RunObserver observer) {
         return run(
                 plan,
-                new Controls(schedule, false, false, aborted -> 1, Optional.empty()),
+                new Controls(schedule, false, false, aborted -> 1, Optional.empty(), Long.MAX_VALUE),
                 workload,
                 program,
                 observer);
@@ -135,9 +140,11 @@ public final class Simulator {
         run.onInvalidReply((node, sentence) -> timeline.audit()
                 .report(SimulationProblem.MESSAGE_MALFORMED.problem(sentence), node, true, null)
                 .ifPresent(finding -> timeline.after(0, () -> host.failed(node, finding))));
+        var steps = new AtomicLong();
         Supplier<Simulated<I, O>> result = () -> new Simulated<>(
                 run.result(),
                 timeline.nowNanos(),
+                steps.get(),
                 run.traceHash(),
                 run.schedule(),
                 host.sometimes(),
@@ -153,18 +160,24 @@ public final class Simulator {
         });
         try (output;
                 guard) {
-            drive(run, timeline, budget);
+            drive(run, timeline, budget, steps, controls.stepsMax);
         } finally {
             timeline.endRun();
         }
         return result.get();
     }
 
-    private static void drive(Run<?, ?> run, Timeline timeline, StepBudget budget) {
+    private static void drive(Run<?, ?> run, Timeline timeline, StepBudget budget, AtomicLong steps, long stepsMax) {
         run.start();
         try {
             while (!run.isDone() && timeline.runNext(Long.MAX_VALUE)) {
                 budget.overrun().ifPresent(overrun -> run.abort(livelock(overrun)));
+                if (steps.incrementAndGet() == stepsMax) {
+                    run.abort(RunFailure.ofCluster(
+                            RunFailure.Kind.LIVELOCK,
+                            "The run has reached its limit of " + stepsMax + " steps",
+                            List.of()));
+                }
             }
         } catch (IllegalStateException e) {
             if (!isFromNetwork(e)) {
