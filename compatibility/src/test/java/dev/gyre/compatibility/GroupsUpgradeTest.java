@@ -104,7 +104,7 @@ class GroupsUpgradeTest {
     }
 
     @ParameterizedTest
-    @MethodSource("dev.gyre.compatibility.Release#recent")
+    @MethodSource("dev.gyre.compatibility.Release#recentOrLast")
     void groupsServeThroughoutAndAreAdopted(Release release) throws Exception {
         for (var id : List.of("n0", "n1", "n2")) {
             addresses.put(id, "127.0.0.1:" + FreePorts.next());

@@ -1,4 +1,5 @@
 package dev.gyre.compatibility;
+import dev.gyre.testsupport.Effort;
 
 import dev.gyre.testsupport.ReleaseBuilder;
 import java.io.IOException;
@@ -50,7 +51,12 @@ record Release(Sample sample, String commit) {
         return since(FORMAT_OF_0_3);
     }
 
-    /** Returns all releases but the last, oldest first. */
+    /** Returns the {@link #recent} releases in the release check, and otherwise only the last. It is for tests that take minutes. */
+static List<Release> recentOrLast() {
+  return Effort.isFull() ? recent() : List.of(last());
+}
+
+/** Returns all releases but the last, oldest first. */
     static List<Release> earlier() {
         var all = all();
         return all.subList(0, all.size() - 1);

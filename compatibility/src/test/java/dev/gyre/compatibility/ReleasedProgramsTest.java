@@ -35,7 +35,7 @@ class ReleasedProgramsTest {
     private static final List<String> FILES = List.of("pom.xml", "examples", "maelstrom-bin", "test-support", "docs");
 
     @ParameterizedTest
-    @MethodSource("dev.gyre.compatibility.Release#recent")
+    @MethodSource("dev.gyre.compatibility.Release#recentOrLast")
     void testsOfTheTemplatesAndExamplesPass(Release release, @TempDir Path folder) throws Exception {
         var builder = new ReleaseBuilder(release.commit());
         var released = libraries(release.jars());
