@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.consumer.CloseOptions;
@@ -19,6 +20,7 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
@@ -112,8 +114,8 @@ final class ConsumerThread implements BackgroundThread.Task {
     }
 
     /** Queues an offset to be committed to the consumer group, for monitoring. */
-    void commit(TopicPartition partition, long offset) {
-        toCommit.put(partition, new OffsetAndMetadata(offset));
+    void commit(TopicPartition partition, Position.At position) {
+        toCommit.put(partition, position.toKafka());
         wake();
     }
 
@@ -219,7 +221,7 @@ final class ConsumerThread implements BackgroundThread.Task {
         consumer.assign(wanted.keySet());
         wanted.forEach((partition, cursor) -> {
             if (!cursor.equals(assigned.get(partition))) {
-                consumer.seek(partition, cursor.fetchedOffset());
+                consumer.seek(partition, cursor.fetched().toKafka());
             }
         });
         assigned = wanted;
@@ -240,10 +242,17 @@ final class ConsumerThread implements BackgroundThread.Task {
         } catch (OffsetOutOfRangeException e) {
             e.offsetOutOfRangePartitions()
                     .forEach((partition, offset) -> Optional.ofNullable(assigned.get(partition))
-                            .ifPresent(cursor -> cursor.stopOutOfRange(offset)));
+                            .ifPresent(cursor -> cursor.stopOutOfRange(offset, truncatedAt(e, partition))));
             hasChanged.set(true);
             onOutOfRange.run();
         }
+    }
+
+    private static OptionalLong truncatedAt(OffsetOutOfRangeException failure, TopicPartition partition) {
+        var divergence = failure instanceof LogTruncationException truncation
+                ? truncation.divergentOffsets().get(partition)
+                : null;
+        return divergence == null ? OptionalLong.empty() : OptionalLong.of(divergence.offset());
     }
 
     private void accept(ConsumerRecords<byte[], byte[]> records) {
@@ -253,15 +262,17 @@ final class ConsumerThread implements BackgroundThread.Task {
             var next = nextOffsets.get(partition);
             if (next != null || withRecords.contains(partition)) {
                 var some = records.records(partition);
-                long last =
-                        some.isEmpty() ? cursor.fetchedOffset() : some.getLast().offset() + 1;
-                accept(cursor, some, next == null ? last : next.offset());
+                var last = some.isEmpty()
+                        ? cursor.fetched().toKafka()
+                        : new OffsetAndMetadata(
+                                some.getLast().offset() + 1, some.getLast().leaderEpoch(), "");
+                accept(cursor, some, next == null ? last : next);
             }
         });
         surplusSince = polls;
     }
 
-    private void accept(FetchCursor cursor, List<ConsumerRecord<byte[], byte[]>> records, long next) {
+    private void accept(FetchCursor cursor, List<ConsumerRecord<byte[], byte[]>> records, OffsetAndMetadata next) {
         cursor.accept(records, next);
         if (!cursor.offer()) {
             withSurplus.add(cursor);
@@ -285,7 +296,10 @@ final class ConsumerThread implements BackgroundThread.Task {
     private void catchUp(Consumer<byte[], byte[]> consumer, FetchCursor cursor) {
         if (cursor.fetchedOffset() < cursor.feed().endOffset()) {
             try {
-                accept(cursor, List.of(), consumer.position(cursor.feed().partition(), Duration.ZERO));
+                long offset = consumer.position(cursor.feed().partition(), Duration.ZERO);
+                if (offset > cursor.fetchedOffset()) {
+                    accept(cursor, List.of(), new OffsetAndMetadata(offset));
+                }
             } catch (TimeoutException e) {
                 log.trace(
                         "the consumer is validating its position in {}",

@@ -1,7 +1,9 @@
 package dev.gyre.kafka;
 
 import java.util.List;
+import java.util.OptionalLong;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
 /**
  * The consumer's progress in one partition, from one origin on. It passes polled records to the partition's queue as
@@ -14,8 +16,8 @@ final class FetchCursor {
     private Position.At queued;
 
     private List<ConsumerRecord<byte[], byte[]>> surplus = List.of();
-    /** The consumer's offset after the surplus. */
-    private long fetchedOffset;
+    /** The consumer's position after the surplus. */
+    private Position.At fetched;
 
     private boolean isParked;
     private boolean isOutOfRange;
@@ -25,7 +27,7 @@ final class FetchCursor {
         this.feed = feed;
         this.origin = origin;
         this.queued = origin;
-        this.fetchedOffset = origin.offset();
+        this.fetched = origin;
         feed.queue().add(new FetchedBatch(List.of(), origin), 0);
     }
 
@@ -40,29 +42,33 @@ final class FetchCursor {
 
     /** Returns the offset from which to fetch. */
     long fetchedOffset() {
-        return fetchedOffset;
+        return fetched.offset();
+    }
+
+    Position.At fetched() {
+        return fetched;
     }
 
     /** Returns whether the consumer should fetch from this partition. A parked one is resumed if its queue has room. */
     boolean isWanted() {
         isParked = isParked && feed.queue().room() == 0;
-        return !isParked && !isOutOfRange && !feed.isMissing() && fetchedOffset < origin.end();
+        return !isParked && !isOutOfRange && !feed.isMissing() && !fetched.isAtEnd();
     }
 
     /** Accepts the result of a poll, after which the consumer is at {@code next}. There must be no surplus. */
-    void accept(List<ConsumerRecord<byte[], byte[]>> records, long next) {
+    void accept(List<ConsumerRecord<byte[], byte[]>> records, OffsetAndMetadata next) {
         int count = records.size();
         while (count > 0 && records.get(count - 1).offset() >= origin.end()) {
             count--;
         }
         surplus = count == records.size() ? records : records.subList(0, count);
-        long gap = firstOffsetNotIn(surplus, fetchedOffset);
-        fetchedOffset = Math.min(next, origin.end());
-        if (gap < fetchedOffset) {
+        long gap = firstOffsetNotIn(surplus, fetched.offset());
+        fetched = fetched.withOffset(Math.min(next.offset(), origin.end()), next.leaderEpoch());
+        if (gap < fetched.offset()) {
             feed.tombstones().skipped(gap);
         }
-        if (count == 0 && fetchedOffset > queued.offset()) {
-            add(List.of(), fetchedOffset, 0);
+        if (count == 0 && fetched.offset() > queued.offset()) {
+            add(List.of(), fetched, 0);
         }
     }
 
@@ -93,14 +99,15 @@ final class FetchCursor {
             boolean isAll = count == surplus.size();
             // A copy, because a view would keep all records of the poll in memory.
             var batch = List.copyOf(surplus.subList(0, count));
-            add(batch, isAll ? fetchedOffset : batch.getLast().offset() + 1, bytes);
+            var last = batch.getLast();
+            add(batch, isAll ? fetched : queued.withOffset(last.offset() + 1, last.leaderEpoch()), bytes);
             surplus = isAll ? List.of() : surplus.subList(count, surplus.size());
         }
         return true;
     }
 
-    private void add(List<ConsumerRecord<byte[], byte[]>> records, long next, long bytes) {
-        queued = queued.withOffset(next);
+    private void add(List<ConsumerRecord<byte[], byte[]>> records, Position.At next, long bytes) {
+        queued = next;
         feed.queue().add(new FetchedBatch(records, queued), bytes);
     }
 
@@ -111,13 +118,13 @@ final class FetchCursor {
     /** Drops the surplus, which is fetched again when the queue has room. */
     void park() {
         surplus = List.of();
-        fetchedOffset = queued.offset();
+        fetched = queued;
         isParked = true;
     }
 
-    /** Stops at an offset that the partition lacks, until the monitor sets a new origin. */
-    void stopOutOfRange(long offset) {
+    /** Stops at an offset that the partition lacks or has lost, until the monitor sets a new origin. */
+    void stopOutOfRange(long offset, OptionalLong truncatedAt) {
         isOutOfRange = true;
-        feed.setOutOfRange(origin, offset);
+        feed.setOutOfRange(origin, offset, truncatedAt);
     }
 }

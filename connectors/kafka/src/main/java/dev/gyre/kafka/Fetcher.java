@@ -70,8 +70,8 @@ final class Fetcher {
         return monitorThread.hasFailed() || consumerThread.hasFailed();
     }
 
-    void commit(TopicPartition partition, long offset) {
-        consumer.commit(partition, offset);
+    void commit(TopicPartition partition, Position.At position) {
+        consumer.commit(partition, position);
     }
 
     Optional<Problem> commitWarning() {

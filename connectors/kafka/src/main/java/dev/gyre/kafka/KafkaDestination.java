@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
+import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,9 @@ final class KafkaDestination implements Destination<ProducerRecord<byte[], byte[
 
     /** How often an idle writer commits its mark again. By default, brokers delete an offset after a week. */
     private static final Duration RENEWAL = Duration.ofMinutes(10);
+
+    /** Kafka's default for {@code transaction.timeout.ms}. */
+    private static final int DEFAULT_TIMEOUT_MILLIS = 60_000;
 
     private final SinkSettings settings;
     private final String sink;
@@ -102,6 +106,12 @@ final class KafkaDestination implements Destination<ProducerRecord<byte[], byte[
     @Override
     public Duration patience() {
         return Batches.PATIENCE;
+    }
+
+    @Override
+    public Optional<Duration> transactionTimeout() {
+        return Optional.of(Duration.ofMillis(
+                settings.properties().number(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, DEFAULT_TIMEOUT_MILLIS)));
     }
 
     @Override

@@ -204,7 +204,7 @@ public final class KafkaSource<T> implements Source<T> {
 
     /**
      * Returns a source that continues at {@code start} if its position is unusable, because retention has deleted the
-     * records or the topic was created again. Records may then be skipped or read twice, and the job's status has a
+     * records, the log was truncated, or the topic was created again. Records may then be skipped or read twice, and the job's status has a
      * notice about it. By default the job fails instead.
      */
     public KafkaSource<T> ifGone(Start start) {

@@ -4,6 +4,7 @@ import dev.gyre.core.Problem;
 import dev.gyre.stream.connector.ReadAhead;
 import dev.gyre.stream.connector.RefreshRequests;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ final class PartitionFeed {
 
     private volatile Position.@Nullable At origin;
     private volatile long outOfRange = -1;
+    private volatile OptionalLong truncatedAt = OptionalLong.empty();
     private volatile long endOffset = -1;
     private volatile long answeredNanos = System.nanoTime();
     private volatile int misses;
@@ -76,6 +78,11 @@ final class PartitionFeed {
         return outOfRange;
     }
 
+    /** Returns the offset from which the log differs from what has been read, if that is the reason for {@link #outOfRange}. */
+    OptionalLong truncatedAt() {
+        return truncatedAt;
+    }
+
     /** Returns whether {@code position} is the very object that {@link #startAt} was given last. */
     @SuppressWarnings("ReferenceEquality") // an equal origin may be set again
     boolean hasOrigin(Position.At position) {
@@ -83,8 +90,9 @@ final class PartitionFeed {
     }
 
     /** Notes that reading from {@code from} has stopped at {@code offset}, unless there is a newer origin. */
-    synchronized void setOutOfRange(Position.At from, long offset) {
+    synchronized void setOutOfRange(Position.At from, long offset, OptionalLong divergence) {
         if (hasOrigin(from)) {
+            truncatedAt = divergence;
             outOfRange = offset;
         }
     }

@@ -4,6 +4,7 @@ import dev.gyre.stream.api.PermanentFailure;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /** The position of a reader in a partition, and its form in snapshots. */
@@ -18,18 +19,29 @@ sealed interface Position {
     Object stored();
 
     /**
-     * An offset in a topic, stored as a list of the three components. A bare offset is accepted too.
+     * An offset in a topic, stored as a list of its components, without an epoch that is unknown. A bare offset is accepted too.
      *
      * @param offset the offset of the next record to read
      * @param end the offset at which a bounded source stops
+     * @param epoch a leader epoch that has reached at least to the offset. If the brokers' log of that epoch ends earlier, it has been
+     *     truncated (KIP-320)
      */
-    record At(String topicId, long offset, long end) implements Position {
-        At withOffset(long next) {
-            return new At(topicId, next, end);
+    record At(String topicId, long offset, long end, Optional<Integer> epoch) implements Position {
+        At(String topicId, long offset, long end) {
+            this(topicId, offset, end, Optional.empty());
+        }
+
+        At withOffset(long next, Optional<Integer> ofEpoch) {
+            return new At(topicId, next, end, ofEpoch);
+        }
+
+        /** Returns the offset with its epoch, for seeking and committing. */
+        OffsetAndMetadata toKafka() {
+            return new OffsetAndMetadata(offset, epoch, "");
         }
 
         At withoutEnd() {
-            return new At(topicId, offset, NO_END);
+            return new At(topicId, offset, NO_END, epoch);
         }
 
         boolean isAtEnd() {
@@ -43,7 +55,7 @@ sealed interface Position {
 
         @Override
         public Object stored() {
-            return List.of(topicId, offset, end);
+            return epoch.isPresent() ? List.of(topicId, offset, end, epoch.get()) : List.of(topicId, offset, end);
         }
     }
 
@@ -82,6 +94,12 @@ sealed interface Position {
                     && parts.get(0) instanceof String topicId
                     && parts.get(1) instanceof Long offset
                     && parts.get(2) instanceof Long end -> new At(topicId, offset, end);
+            case List<?> parts
+            when parts.size() == 4
+                    && parts.get(0) instanceof String topicId
+                    && parts.get(1) instanceof Long offset
+                    && parts.get(2) instanceof Long end
+                    && parts.get(3) instanceof Integer epoch -> new At(topicId, offset, end, Optional.of(epoch));
             case Object other ->
                 throw new PermanentFailure(
                         partition.toString(),

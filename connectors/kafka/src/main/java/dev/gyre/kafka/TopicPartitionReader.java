@@ -231,7 +231,9 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
             return origin == null ? feed.request().position() : origin;
         }
         return taken < records.size()
-                ? batch.after().withOffset(records.get(taken).offset())
+                ? batch.after()
+                        .withOffset(
+                                records.get(taken).offset(), records.get(taken).leaderEpoch())
                 : batch.after();
     }
 
@@ -253,7 +255,7 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
             onSaved.run();
             onSavedOrClosed.run();
             if (commits) {
-                fetcher.commit(feed.partition(), at.offset());
+                fetcher.commit(feed.partition(), at);
             }
         }
     }

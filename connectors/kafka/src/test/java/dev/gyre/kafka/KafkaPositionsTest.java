@@ -18,6 +18,7 @@ import dev.gyre.testsupport.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -127,6 +128,43 @@ class KafkaPositionsTest {
             job.awaitExactly(numbered("new", 3));
             job.awaitNotice(OperatorProblem.OFFSET_RESET, "offset 0");
         }
+    }
+
+    @Test
+    void positionBeyondTheEndOfItsLeaderEpochIsRefusedAsATruncation() {
+        var topic = TestTopic.create("truncated", 1);
+        topic.write(0, numbered("kept", 3));
+        var partition = topic.partition(0);
+        Position.At read;
+        try (var reader = topic.source().open(partition.toString(), Optional.empty())) {
+            var records = new ArrayList<String>();
+            Eventually.passes(() -> {
+                var unused = reader.poll(collecting(records), 10);
+                assertThat(records).hasSize(3);
+            });
+            read = (Position.At) Position.of(partition, Optional.of(reader.position()));
+        }
+        assertThat(read.epoch()).isPresent();
+
+        var lost = read.withOffset(5, read.epoch()).stored();
+        try (var reader = topic.source().open(partition.toString(), Optional.of(lost))) {
+            Eventually.passes(() -> assertThatThrownBy(() -> reader.poll(collecting(new ArrayList<>()), 10))
+                    .hasMessageContainingAll("truncated at offset 3", "2 offsets", "ifGone"));
+        }
+    }
+
+    private static Output<String> collecting(List<String> records) {
+        return new Output<>() {
+            @Override
+            public void emit(String value) {
+                records.add(value);
+            }
+
+            @Override
+            public void emit(String value, long time) {
+                records.add(value);
+            }
+        };
     }
 
     @Test

@@ -3,18 +3,20 @@ package dev.gyre.stream.writeahead;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.SinkEnvironment;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Writes batches exactly once, by continuing from the mark of the writer that prepared them. The methods that write block, and
  * are called on one thread.
  *
- * <p>The mark after a whole batch is the batch's number. A batch with refused records takes several transactions, and
- * the mark between them has the number in its upper half and the count of finished records in its lower half.
+ * <p>The mark after a whole batch is the batch's number. A batch with refused records, or one that is too
+ * {@linkplain TransactionSize large}, takes several transactions, and the mark between them has the number in its upper half and the count of finished records in its lower half.
  */
 final class BatchWriter<R> {
     private final Destination<R> destination;
     private final RefusalHandler<R> refusals;
     private final SinkEnvironment environment;
+    private final Optional<TransactionSize> size;
     /** This writer's own mark. Only a successor can change it behind this writer's back. */
     private long ownMark;
 
@@ -27,6 +29,7 @@ final class BatchWriter<R> {
         this.environment = environment;
         this.destination = destination;
         this.refusals = refusals;
+        this.size = destination.transactionTimeout().map(TransactionSize::new);
     }
 
     /** Notes that batches from a connector's earlier format follow, whose numbers need not be consecutive. */
@@ -60,6 +63,7 @@ final class BatchWriter<R> {
         mark = isOwn ? ownMark : destination.takeOver(batch);
         if (!isOwn) {
             destination.finding().ifPresent(environment::checkResult);
+            size.ifPresent(TransactionSize::inherited);
         }
         boolean mayLackMark = isFromSavepoint || !destination.keepsMarks();
         if ((mark != 0 || !mayLackMark) && !mayHaveGaps && order(mark) < order(batch.number() - 1)) {
@@ -97,13 +101,24 @@ final class BatchWriter<R> {
 
     /** Writes the records after the mark. Returns false if another writer has moved the mark meanwhile. */
     private boolean writeRest(StoredBatch batch) {
-        int done = mark >>> Integer.SIZE == batch.number() ? (int) mark : 0;
-        return refusals.write(
-                batch.writer() + "/" + batch.number(),
-                batch.target(),
-                new DecodedRecords<>(batch, destination),
-                done,
-                (records, deadLetters, end) -> commit(batch, records, deadLetters, end));
+        var records = new DecodedRecords<>(batch, destination);
+        do {
+            int done = mark >>> Integer.SIZE == batch.number() ? (int) mark : 0;
+            int count = Math.min(
+                    batch.records() - done,
+                    size.map(limit -> limit.records(batch)).orElse(Integer.MAX_VALUE));
+            long startNanos = System.nanoTime();
+            if (!refusals.write(
+                    batch.writer() + "/" + batch.number(),
+                    batch.target(),
+                    records.subList(0, done + count),
+                    done,
+                    (some, deadLetters, end) -> commit(batch, some, deadLetters, end))) {
+                return false;
+            }
+            size.ifPresent(limit -> limit.committed(batch, count, System.nanoTime() - startNanos));
+        } while (!covers(mark, batch));
+        return true;
     }
 
     private boolean commit(StoredBatch batch, List<R> records, List<RefusedRecord<R>> deadLetters, int end) {

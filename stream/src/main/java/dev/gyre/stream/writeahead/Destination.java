@@ -84,6 +84,16 @@ public interface Destination<R> {
     }
 
     /**
+     * Returns the time after which the destination aborts a transaction, if there is one. A batch is then written in as many
+     * transactions as it takes for each to end well within that time. This method must not block. The default is empty.
+     *
+     * @since 0.5.0
+     */
+    default Optional<Duration> transactionTimeout() {
+        return Optional.empty();
+    }
+
+    /**
      * Writes the records, the dead letters and the mark of a transaction atomically.
      *
      * @return true; or false, without having written anything, if the mark is not

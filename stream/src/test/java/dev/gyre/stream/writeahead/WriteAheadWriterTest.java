@@ -21,6 +21,7 @@ import dev.gyre.stream.writeahead.LineSink.LineBuffer;
 import dev.gyre.stream.writeahead.LineSink.StoreDestination;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -97,6 +98,28 @@ class WriteAheadWriterTest {
     void writesEachRecordExactlyOnce() {
         var sink = new LineSink(store, WriteAheadOptions.defaults());
         SinkKit.checkExactlyOnce(sink, number -> "record " + number, store::lines);
+    }
+
+    @Test
+    void writesEachRecordExactlyOnceInTransactionsThatAreSmallerThanABatch() {
+        var partial = new AtomicInteger();
+        var sink = new Custom(DEFAULTS, () -> new StoreDestination(store) {
+            @Override
+            public Optional<Duration> transactionTimeout() {
+                return Optional.of(Duration.ofNanos(1)); // which every transaction exceeds
+            }
+
+            @Override
+            public boolean commit(Transaction<String> next) {
+                assertThat(next.records()).hasSizeLessThanOrEqualTo(1);
+                partial.addAndGet(next.mark() == next.batch().number() ? 0 : 1);
+                return super.commit(next);
+            }
+        });
+
+        SinkKit.checkExactlyOnce(sink, number -> "record " + number, store::lines);
+
+        assertThat(partial).hasPositiveValue();
     }
 
     @Test
