@@ -1,7 +1,6 @@
 package dev.gyre.jdbc;
 
 import dev.gyre.core.InvariantViolation;
-import dev.gyre.core.Problem;
 import dev.gyre.stream.writeahead.Destination;
 import dev.gyre.stream.writeahead.StoredBatch;
 import dev.gyre.stream.writeahead.Transaction;
@@ -10,7 +9,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import javax.sql.DataSource;
@@ -30,7 +28,7 @@ import javax.sql.DataSource;
 final class MirrorDestination implements Destination<MirrorEntry> {
     private final String sink;
     private final List<RowLayout> layouts;
-    private final List<TableOutput> outputs;
+
     private final ConnectionThread connectionThread;
     private final String writer = UUID.randomUUID().toString();
 
@@ -40,9 +38,7 @@ final class MirrorDestination implements Destination<MirrorEntry> {
     MirrorDestination(String sink, DataSource database, List<RowLayout> layouts, long bufferBytes) {
         this.sink = sink;
         this.layouts = layouts;
-        this.outputs = layouts.stream()
-                .map(layout -> new TableOutput(layout, Optional.empty(), false))
-                .toList();
+
         this.connectionThread = new ConnectionThread(database, firstTable(layouts), false);
         this.maxBytes = bufferBytes / 2;
     }
@@ -72,12 +68,14 @@ final class MirrorDestination implements Destination<MirrorEntry> {
         call(connection -> {
             try (var tables = new MirrorTables(sink, connection, layouts)) {
                 tables.suspendForeignKeys(); // fails before a snapshot has rows that cannot be written
+                for (var layout : layouts) {
+                    RowWriter.check(
+                            connection,
+                            Dialect.of(connection) == Dialect.POSTGRESQL ? tables.layoutToWrite(layout) : layout);
+                    RowWriter.requireTransactions(connection, layout.table());
+                }
             }
             connection.rollback();
-            for (var output : outputs) {
-                output.open(connection);
-                RowWriter.requireTransactions(connection, output.layout().table());
-            }
             CommitTable.beside(firstTable(layouts)).require(connection);
             PendingChanges.requireTable(connection, firstTable(layouts));
             return layouts;
@@ -178,11 +176,6 @@ final class MirrorDestination implements Destination<MirrorEntry> {
                 changes.take().stream().map(entry -> entry.row().orElseThrow()).toList();
         tables.vacate(rows);
         tables.fill(rows);
-    }
-
-    @Override
-    public Optional<Problem> finding() {
-        return outputs.getFirst().finding();
     }
 
     @Override

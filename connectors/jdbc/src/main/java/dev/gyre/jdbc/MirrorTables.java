@@ -14,7 +14,7 @@ import java.util.Optional;
  * The tables of a mirror in one transaction, which takes them from one valid state to another. The changes come in no useful
  * order, so no constraint may be checked against the states in between.
  *
- * <p>Foreign keys are deferred or switched off, as in the databases' own replication. That is not possible for unique keys. So
+ * <p>Foreign keys are deferred or switched off, and so are the triggers of PostgreSQL, as in the databases' own replication. That is not possible for unique keys. So
  * all changed rows are first {@linkplain #vacate removed} from a table whose other rows may need their values, and are then
  * {@linkplain #fill inserted} again.
  *
@@ -35,6 +35,25 @@ final class MirrorTables implements AutoCloseable {
         WHERE contype = 'f' AND (conrelid IN (TABLE tree) OR confrelid IN (TABLE tree))
         AND NOT (condeferrable AND confdeltype = 'a' AND confupdtype = 'a') LIMIT 1""";
 
+    /** A trigger or a rule of the tables, which would repeat or change what the original has done. */
+    private static final String TRIGGER = TREE + """
+    SELECT format('the trigger %I of %s', tgname, tgrelid::regclass) FROM pg_trigger
+    WHERE tgrelid IN (TABLE tree) AND NOT tgisinternal AND tgenabled = 'O'
+    UNION ALL SELECT format('the rule %I of %s', rulename, ev_class::regclass) FROM pg_rewrite
+    WHERE ev_class IN (TABLE tree) AND ev_type <> '1' AND ev_enabled = 'O' LIMIT 1""";
+
+    /** One of some columns of a table that takes a value only with {@code OVERRIDING SYSTEM VALUE}, and never in an update. */
+    private static final String IDENTITY = """
+    SELECT attname FROM pg_attribute WHERE attrelid = to_regclass((?::text[])[1]) AND attidentity = 'a'
+    AND attname = ANY (?::text[]) LIMIT 1""";
+
+    /** A deferrable unique index on just some columns, by which {@code ON CONFLICT} refuses to find a row. */
+    private static final String DEFERRABLE_KEY = TREE + """
+    SELECT indexrelid FROM pg_index,
+    LATERAL (SELECT array_agg(attname::text) AS names FROM pg_attribute
+             WHERE attrelid = indrelid AND attnum = ANY (indkey[0:indnkeyatts - 1])) columns
+    WHERE indrelid IN (TABLE tree) AND indisunique AND NOT indimmediate AND names <@ ?::text[] LIMIT 1""";
+
     /** An index in which rows with different keys can conflict because of the values that the mirror writes. */
     private static final String CONFLICTING_INDEX = TREE + """
         SELECT indexrelid FROM pg_index,
@@ -49,9 +68,17 @@ final class MirrorTables implements AutoCloseable {
     private final Connection connection;
     private final Dialect dialect;
     private final List<RowLayout> layouts;
-    private final Map<RowLayout, Boolean> mayConflict = new HashMap<>();
+    private final Map<RowLayout, Method> methods = new HashMap<>();
     private boolean areKeysSuspended;
     private boolean hasChangedSession;
+
+    /**
+     * The way in which the rows of a table are written.
+     *
+     * @param removesFirst whether the old versions of changed rows are removed
+     * @param layout the layout of the statement that writes the new versions
+     */
+    private record Method(boolean removesFirst, RowLayout layout) {}
 
     /** Begins to use the current transaction for the rows of {@code layouts}. */
     MirrorTables(String sink, Connection connection, List<RowLayout> layouts) throws SQLException {
@@ -62,7 +89,7 @@ final class MirrorTables implements AutoCloseable {
     }
 
     /**
-     * Keeps foreign keys from being checked and from cascading during the transaction.
+     * Keeps foreign keys from being checked and from cascading, and triggers of PostgreSQL from firing, during the transaction.
      *
      * @throws PermanentFailure if that is not possible
      */
@@ -100,7 +127,8 @@ final class MirrorTables implements AutoCloseable {
             names.add(layout.table().quoted(connection));
         }
         var immediate = query(IMMEDIATE_KEY, List.of(names));
-        if (immediate.isEmpty()) {
+        var trigger = query(TRIGGER, List.of(names));
+        if (immediate.isEmpty() && trigger.isEmpty()) {
             return;
         }
         try {
@@ -109,11 +137,14 @@ final class MirrorTables implements AutoCloseable {
             if (!INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
                 throw e;
             }
+            var obstacle = trigger.isPresent()
+                    ? "cannot switch off " + trigger.get()
+                            + ", which would act on rows that the original has already processed. Disable or drop the triggers and rules of its tables"
+                    : "can neither defer nor switch off the foreign key " + immediate.orElseThrow()
+                            + ". Make all foreign keys of its tables DEFERRABLE and NO ACTION";
             throw new PermanentFailure(
                     sink,
-                    "can neither defer nor switch off the foreign key " + immediate.get()
-                            + ". Make all foreign keys of its tables DEFERRABLE and NO ACTION, or run as a superuser:"
-                            + " GRANT SET ON PARAMETER session_replication_role TO "
+                    obstacle + ", or run as a superuser: GRANT SET ON PARAMETER session_replication_role TO "
                             + TableName.quoted(
                                     connection, connection.getMetaData().getUserName()),
                     e);
@@ -142,7 +173,7 @@ final class MirrorTables implements AutoCloseable {
     void vacate(List<Row> rows) throws SQLException {
         var deletions = new ArrayList<Row>();
         for (var row : rows) {
-            if (row.isDeletion() || mayConflict(row.layout())) {
+            if (row.isDeletion() || methodOf(row.layout()).removesFirst) {
                 deletions.add(new Row(
                         row.layout(), row.values().subList(0, row.layout().keys()), true));
             }
@@ -155,33 +186,54 @@ final class MirrorTables implements AutoCloseable {
         var written = new ArrayList<Row>();
         for (var row : rows) {
             if (!row.isDeletion()) {
-                // An upsert of MySQL would overwrite the row with which this one conflicts in any unique key.
-                written.add(dialect == Dialect.MYSQL && mayConflict(row.layout()) ? asInsertion(row) : row);
+                written.add(new Row(layoutToWrite(row.layout()), row.values(), false));
             }
         }
         write(written);
     }
 
-    private static Row asInsertion(Row row) {
-        var layout = row.layout();
-        return new Row(new RowLayout(layout.table(), layout.columns(), 0, Optional.empty()), row.values(), false);
+    /** Returns the layout of the statement that writes the rows of a table. */
+    RowLayout layoutToWrite(RowLayout layout) throws SQLException {
+        return methodOf(layout).layout;
     }
 
-    private boolean mayConflict(RowLayout layout) throws SQLException {
-        var known = mayConflict.get(layout);
+    private Method methodOf(RowLayout layout) throws SQLException {
+        var known = methods.get(layout);
         if (known == null) {
-            known = dialect == Dialect.POSTGRESQL
-                    ? query(
-                                    CONFLICTING_INDEX,
-                                    List.of(
-                                            List.of(layout.table().quoted(connection)),
-                                            layout.columns().subList(0, layout.keys()),
-                                            layout.columns()))
-                            .isPresent()
-                    : RowWriter.hasSecondUniqueKey(connection, layout, column -> true);
-            mayConflict.put(layout, known);
+            known = dialect == Dialect.POSTGRESQL ? methodOnPostgres(layout) : methodElsewhere(layout);
+            methods.put(layout, known);
         }
         return known;
+    }
+
+    private Method methodOnPostgres(RowLayout layout) throws SQLException {
+        var table = List.of(layout.table().quoted(connection));
+        var key = layout.columns().subList(0, layout.keys());
+        var others = layout.columns().subList(layout.keys(), layout.columns().size());
+        boolean hasIdentity = query(IDENTITY, List.of(table, layout.columns())).isPresent();
+        boolean cannotUpsert =
+                (hasIdentity && query(IDENTITY, List.of(table, others)).isPresent())
+                        || query(DEFERRABLE_KEY, List.of(table, key)).isPresent();
+        return new Method(
+                cannotUpsert
+                        || query(CONFLICTING_INDEX, List.of(table, key, layout.columns()))
+                                .isPresent(),
+                new RowLayout(
+                        layout.table(),
+                        layout.columns(),
+                        cannotUpsert ? 0 : layout.keys(),
+                        layout.statement(),
+                        hasIdentity));
+    }
+
+    private Method methodElsewhere(RowLayout layout) throws SQLException {
+        boolean mayConflict = RowWriter.hasSecondUniqueKey(connection, layout, column -> true);
+        // An upsert of MySQL would overwrite the row with which this one conflicts in any unique key.
+        return new Method(
+                mayConflict,
+                mayConflict && dialect == Dialect.MYSQL
+                        ? new RowLayout(layout.table(), layout.columns(), 0, Optional.empty())
+                        : layout);
     }
 
     private void write(List<Row> rows) throws SQLException {

@@ -14,8 +14,15 @@ import java.util.Optional;
  * @param columns the names of the columns in the order of a row's values, the key columns first
  * @param keys the number of key columns, which is 0 for appends
  * @param statement the user's statement with one parameter per column, or empty to generate one
+ * @param overridesIdentities whether the values also go into PostgreSQL's columns that are {@code GENERATED ALWAYS AS IDENTITY}. It
+ *     depends on the table, and is not stored
  */
-record RowLayout(TableName table, List<String> columns, int keys, Optional<String> statement) {
+record RowLayout(
+        TableName table, List<String> columns, int keys, Optional<String> statement, boolean overridesIdentities) {
+    RowLayout(TableName table, List<String> columns, int keys, Optional<String> statement) {
+        this(table, columns, keys, statement, false);
+    }
+
     RowLayout {
         columns = List.copyOf(columns);
         var seen = new HashSet<String>();
@@ -83,7 +90,8 @@ record RowLayout(TableName table, List<String> columns, int keys, Optional<Strin
             return statement.get();
         }
         var names = quotedColumns(connection);
-        var insert = insertInto(connection) + " VALUES (" + repeat("?") + ")";
+        var insert = insertInto(connection) + (overridesIdentities ? " OVERRIDING SYSTEM VALUE" : "") + " VALUES ("
+                + repeat("?") + ")";
         return keys == 0
                 ? insert
                 : UpsertDialect.of(connection)

@@ -248,6 +248,51 @@ class JdbcMirrorTest {
         assertThat(state(tables)).containsExactly("1 eve 10");
     }
 
+    private static final String SHOUTING_TRIGGER = """
+    CREATE FUNCTION shout() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.login = upper(NEW.login); RETURN NEW; END';
+    CREATE TRIGGER shout BEFORE INSERT OR UPDATE ON users FOR EACH ROW EXECUTE FUNCTION shout()""";
+
+    @Test
+    void triggersOfTheCopyDoNotFire() throws SQLException {
+        var tables = Database.POSTGRESQL.fresh();
+        tables.run(USERS, SHOUTING_TRIGGER);
+        try (var input = new Input(JdbcMirror.of(User.class, users(tables.database())))) {
+            input.put(new User(1, "ann")).boundary().snapshot();
+        }
+        assertThat(tables.rows("SELECT * FROM users")).containsExactly("1 ann");
+    }
+
+    @Test
+    void userWhoCannotSwitchOffATriggerIsRefusedAtTheStart() throws SQLException {
+        var tables = Database.POSTGRESQL.fresh();
+        tables.run(USERS, SHOUTING_TRIGGER, "CREATE ROLE " + tables.name() + " LOGIN");
+        tables.run("GRANT ALL ON users TO %1$s; GRANT ALL ON SCHEMA public TO %1$s".formatted(tables.name()));
+
+        assertThatThrownBy(() -> {
+                    try (var input = new Input(JdbcMirror.of(User.class, users(tables.as(tables.name()))))) {
+                        input.kit.settle();
+                    }
+                })
+                .hasMessageContainingAll("the trigger shout of users", "GRANT SET ON PARAMETER");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "id INT GENERATED ALWAYS AS IDENTITY PRIMARY KEY, buyer INT",
+                "id INT PRIMARY KEY, buyer INT GENERATED ALWAYS AS IDENTITY",
+                "id INT PRIMARY KEY DEFERRABLE, buyer INT"
+            })
+    void identitiesAndDeferrableKeysGetTheValuesOfTheOriginal(String columns) throws SQLException {
+        var tables = Database.POSTGRESQL.fresh();
+        tables.run("CREATE TABLE orders (" + columns + ")");
+        try (var input = new Input(JdbcMirror.of(Order.class, orders(tables.database())))) {
+            input.put(new Order(10, 7), new Order(11, 8)).boundary().snapshot();
+            input.put(new Order(10, 9)).boundary().snapshot();
+        }
+        assertThat(tables.rows("SELECT * FROM orders ORDER BY id")).containsExactly("10 9", "11 8");
+    }
+
     @Test
     void enforcedForeignKeysOfSqliteAreRefused() throws SQLException {
         var tables = shop(Database.SQLITE);
