@@ -36,7 +36,10 @@ public abstract class ClassCache<T extends @Nullable Object> {
 
     /** Returns the value for a class. Threads that race may each compute one, but all receive the same. */
     public final T get(Class<?> type) {
-        return IS_UNLOADABLE && outlivesGyre(type) ? fromMap(type) : inClasses.get(type);
+        if (IS_UNLOADABLE && outlivesGyre(type)) {
+            return fromMap(type);
+        }
+        return inClasses.get(type);
     }
 
     private static boolean outlivesGyre(Class<?> type) {

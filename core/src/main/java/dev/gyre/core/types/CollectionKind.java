@@ -143,7 +143,7 @@ public enum CollectionKind {
     /** The size of a hash table that was created without a capacity. */
     public static final int INITIAL_CAPACITY = 16;
 
-    private static final ClassCache<@Nullable CollectionKind> BY_CLASS = new ClassCache<>() {
+    private static final ClassCache<@Nullable CollectionKind> BY_CLASS = new ClassCache<@Nullable CollectionKind>() {
         @Override
         protected @Nullable CollectionKind computeValue(Class<?> type) {
             for (var kind : values()) {

@@ -50,7 +50,7 @@ record Container(int number, CollectionKind kind) {
 
     private static final Container ACCESS_ORDER = ALL.get(KINDS.indexOf(CollectionKind.ACCESS_ORDERED_MAP));
 
-    private static final ClassCache<@Nullable Container> BY_CLASS = new ClassCache<>() {
+    private static final ClassCache<@Nullable Container> BY_CLASS = new ClassCache<@Nullable Container>() {
         @Override
         protected @Nullable Container computeValue(Class<?> type) {
             int number = KINDS.indexOf(CollectionKind.replacing(type));

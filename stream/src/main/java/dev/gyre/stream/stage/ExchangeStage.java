@@ -124,12 +124,12 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
     }
 
     /**
- * Returns the highest watermark of this stage or any behind it, apart from the final one. A local union starts anew in a rescale,
- * because its former watermark says nothing about the partitions that the worker gains.
- */
+     * Returns the highest watermark of this stage or any behind it, apart from the final one. A local union starts anew in a rescale,
+     * because its former watermark says nothing about the partitions that the worker gains.
+     */
     public long highestReached() {
         long own = intake.frontier() == Long.MAX_VALUE ? intake.frontierBeforeEnd() : intake.frontier();
-return Math.max(own, head.highestDownstream());
+        return Math.max(own, head.highestDownstream());
     }
 
     @Override
