@@ -6,6 +6,8 @@ import java.io.Serial;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.flink.api.common.TaskInfo;
 import org.apache.flink.api.common.state.ListStateDescriptor;
 import org.apache.flink.api.common.typeutils.base.array.BytePrimitiveArraySerializer;
 import org.apache.flink.core.io.SimpleVersionedSerialization;
@@ -54,16 +56,19 @@ final class OperatorStateBootstrap extends StateBootstrapFunction<Long> {
                 new ArrivalTimeState(context.getOperatorStateStore()).update(share.arrivalTime());
             }
             new ManifestState(stored.stage(), context.getOperatorStateStore()).update();
-        } else if (task.getIndexOfThisSubtask() == 0) {
-            list.update(positions());
+        } else {
+            list.update(positions(task));
         }
     }
 
-    private List<byte[]> positions() throws IOException {
+    /** Returns the share of one subtask, because Flink redistributes splits only if the parallelism changes. */
+    private List<byte[]> positions(TaskInfo task) throws IOException {
         var source = stored.stage().root().name();
         var serializer = new PartitionSplit.Serializer(stored.stage().shared());
         var splits = new ArrayList<byte[]>();
-        for (var position : stored.readPositions().positions(source).entrySet()) {
+        var positions = List.copyOf(new TreeMap<>(stored.readPositions().positions(source)).entrySet());
+        for (int i = task.getIndexOfThisSubtask(); i < positions.size(); i += task.getNumberOfParallelSubtasks()) {
+            var position = positions.get(i);
             boolean isFinished = stored.snapshot().finished().contains(new PartitionId(source, position.getKey()));
             var split = new PartitionSplit(position.getKey(), Optional.of(position.getValue()), isFinished);
             splits.add(SimpleVersionedSerialization.writeVersionAndSerialize(serializer, split));

@@ -53,7 +53,7 @@ class FlinkProcessesTest {
             var jar = JobJar.write(LargeStateJob.class, folder.resolve("job.jar"));
             saveLocally(job);
             flink.awaitFreeSlots();
-            flink.awaitEnd(flink.run(jar, 3, Optional.empty(), job.arguments(Command.CONVERT)));
+            flink.awaitEnd(flink.run(jar, 2, Optional.empty(), job.arguments(Command.CONVERT)));
             report("converted");
 
             flink.awaitFreeSlots();
