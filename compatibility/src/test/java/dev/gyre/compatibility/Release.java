@@ -1,6 +1,6 @@
 package dev.gyre.compatibility;
-import dev.gyre.testsupport.Effort;
 
+import dev.gyre.testsupport.Effort;
 import dev.gyre.testsupport.ReleaseBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -52,11 +52,11 @@ record Release(Sample sample, String commit) {
     }
 
     /** Returns the {@link #recent} releases in the release check, and otherwise only the last. It is for tests that take minutes. */
-static List<Release> recentOrLast() {
-  return Effort.isFull() ? recent() : List.of(last());
-}
+    static List<Release> recentOrLast() {
+        return Effort.isFull() ? recent() : List.of(last());
+    }
 
-/** Returns all releases but the last, oldest first. */
+    /** Returns all releases but the last, oldest first. */
     static List<Release> earlier() {
         var all = all();
         return all.subList(0, all.size() - 1);

@@ -68,6 +68,7 @@ class DeterminismTest {
             "dev.gyre.stream.node.NodeHandle", // returns futures, and may be called from any thread
             "dev.gyre.stream.node.NodeCalls", // times out the calls of other threads
             "dev.gyre.stream.LocalJob$Rehearsal", // starts a warm-up job and waits for it
+            "dev.gyre.stream.hosted.HostedState", // stops loading when another engine cancels its task
             "dev.gyre.stream.testing.Patience", // waits for the threads of a source under test
             "dev.gyre.stream.files.StoreFetcher", // reads a bucket on a background thread, and dates missing files
             "dev.gyre.stream.files.StagedParts", // draws names that no other process uses

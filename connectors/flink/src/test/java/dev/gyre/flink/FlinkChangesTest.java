@@ -28,7 +28,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -47,13 +46,16 @@ class FlinkChangesTest {
     private static final AtomicInteger OPENED = new AtomicInteger();
 
     private static FlinkCluster flink;
-    private static String savepoint;
+    private static String savepoint = "";
 
-    @Parameter
-    private Backend backend;
+    private final Backend backend;
 
     @TempDir
     private static Path folder;
+
+    FlinkChangesTest(Backend backend) {
+        this.backend = backend;
+    }
 
     private enum Change {
         OPERATOR_ADDED,

@@ -23,12 +23,12 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Moves a job with large state from a local job to a Flink cluster of separate processes. {@code -Dgyre.stateMegabytes} overrides
- * the size. A failed run keeps the logs.
+ * Moves a job with large state from a local job to a Flink cluster of separate processes. At full effort, the state has 2 GB. A
+ * failed run keeps the logs.
  */
 @Slow
 class FlinkProcessesTest {
-    private static final int MEGABYTES = Integer.getInteger("gyre.stateMegabytes", Effort.scale(24, 2048));
+    private static final int MEGABYTES = Effort.scale(24, 2048);
     private static final long STATE_BYTES = (long) MEGABYTES << 20;
     private static final Duration PATIENCE = Duration.ofSeconds(120 + MEGABYTES);
 

@@ -178,7 +178,7 @@ class FlinkSavepointsTest {
                                 number -> hasRegion
                                         ? new UserWithRegion(number % 100, Optional.empty())
                                         : new User(number % 100))
-                        .window(Windows.tumbling(Duration.ofMillis(4_000)))
+                        .window(Windows.tumbling(Duration.ofSeconds(4)))
                         .count("count")
                         .values()
                         .map(count -> count.value().toString())

@@ -149,7 +149,7 @@ final class ModelRun implements Connectors, AutoCloseable {
         return context -> new Sink.Writer<>() {
             private final List<Timed<Object>> written = new ArrayList<>();
 
-            /** By snapshot, the index of the transaction that awaits it. */
+            // By snapshot, the index of the transaction that awaits it.
             private final TreeMap<Long, Integer> pending = new TreeMap<>();
 
             @Override

@@ -7,7 +7,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * The random generator of a scenario. It records the values that each action draws, so that the action draws the same
- * values when the shrinker removes other actions. Not thread-safe.
+ * values when the shrinker removes other actions. Callbacks draw from the position that the last action had reached in the
+ * original run. Not thread-safe.
  */
 final class RecordingRandom implements RandomGenerator {
     private final RandomGenerator source;
@@ -15,14 +16,21 @@ final class RecordingRandom implements RandomGenerator {
     private List<Long> past = List.of();
     private Optional<List<Long>> drawing = Optional.empty();
     private int next;
+    private long position;
 
     /**
      * One execution of a {@link SimulationRun#every} action.
      *
      * @param number its position among all executions that became due
+     * @param position the number of values that the scenario had drawn before it
      * @param drawn the random values that it drew
      */
-    record Action(int number, List<Long> drawn) {}
+    record Action(int number, long position, List<Long> drawn) {
+        /** Creates an execution that has not run before. */
+        Action(int number) {
+            this(number, 0, List.of());
+        }
+    }
 
     RecordingRandom(RandomGenerator source) {
         this.source = source;
@@ -30,6 +38,10 @@ final class RecordingRandom implements RandomGenerator {
 
     /** Runs an action, which first draws the values recorded in {@code before} and then new ones. */
     void during(Action before, Runnable action) {
+        for (; position < before.position; position++) {
+            var unused = source.nextLong();
+        }
+        long start = position;
         var drawn = new ArrayList<Long>();
         past = before.drawn;
         next = 0;
@@ -39,7 +51,7 @@ final class RecordingRandom implements RandomGenerator {
         } finally {
             past = List.of();
             drawing = Optional.empty();
-            actions.add(new Action(before.number, drawn));
+            actions.add(new Action(before.number, start, drawn));
         }
     }
 
@@ -50,7 +62,9 @@ final class RecordingRandom implements RandomGenerator {
 
     @Override
     public long nextLong() {
-        long value = next < past.size() ? past.get(next++) : source.nextLong();
+        long fresh = source.nextLong();
+        position++;
+        long value = next < past.size() ? past.get(next++) : fresh;
         drawing.ifPresent(drawn -> drawn.add(value));
         return value;
     }

@@ -960,6 +960,9 @@ public final class Simulation<M, S> {
         }
         if (count == all.size()) {
             subject.conclude(sweep.passed() > 1);
+            if (isReplay) {
+                log.info("the replayed seed {} passes", lastSeed);
+            }
         }
     }
 

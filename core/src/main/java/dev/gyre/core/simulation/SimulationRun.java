@@ -288,7 +288,7 @@ public final class SimulationRun<M> {
     private void repeatDuringChaos(Duration period, Runnable action) {
         agenda.after(period.toNanos(), () -> {
             if (agenda.nowNanos() <= chaosNanos) {
-                var known = world.isFixed() ? keptActions.get(due) : new Action(due, List.of());
+                var known = world.isFixed() ? keptActions.get(due) : new Action(due);
                 due++;
                 if (known != null) {
                     random.during(known, action);

@@ -13,6 +13,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -114,6 +115,29 @@ class FailureReportTest {
         assertThatThrownBy(() -> cluster(FailureReportTest::relay).sweep(1, 2, FailureReportTest::startOften))
                 .hasMessageContainingAll(
                         "0.120 s  n1: relaying after 2 hops", "n1 failed at 0.120000 s", "(FailureReportTest.java:");
+    }
+
+    @Test
+    void shrinkingKeepsTheNumbersThatACallbackDraws() {
+        var simulation = cluster((payload, node, network) -> {}).seeds(List.of(1L));
+        var failing = new ArrayList<Long>();
+
+        assertThatThrownBy(() -> simulation.test(run -> {
+                    var drawn = new ArrayList<Long>();
+                    run.every(Duration.ofMillis(100), () -> {
+                        var unused = run.anyNode();
+                        run.after(
+                                Duration.ofMillis(50),
+                                () -> drawn.add(run.random().nextLong()));
+                    });
+                    run.check(() -> {
+                        if (failing.isEmpty()) {
+                            failing.add(drawn.get(10));
+                        }
+                        assertThat(drawn).doesNotContainAnyElementsOf(failing);
+                    });
+                }))
+                .hasMessageContainingAll("Shrunk from", " and 1 client action:");
     }
 
     @Test

@@ -65,8 +65,8 @@ final class SnapshotComparison {
                 + "\" differ after entry " + index + ", from byte " + offset + " on: " + describe(first, offset)
                 + ", and "
                 + describe(sample, offset) + ". " + advice(history.hasAgreed, isRestored)
-                + ". Later snapshots of this run were not compared. If equal states always give equal snapshots, make this"
-                + " fail the test with Simulation.forbid"));
+                + ". Later snapshots of this run were not compared. This fails a test only with Simulation.forbid,"
+                + " which suits a service whose equal states always give equal snapshots"));
     }
 
     private static String advice(boolean hasAgreed, boolean isRestored) {

@@ -26,8 +26,6 @@ public enum OperatorProblem implements ProblemCode {
     FUTURE_RECORDS_DROPPED,
     /** Records were far ahead of their partition, and did not advance the watermark. */
     TIMESTAMP_JUMPS,
-    /** Records were late by timestamps that are assigned where partitions have been merged, so which ones depends on timing. */
-    LATE_AFTER_MERGING,
     /** The timestamps of a source seem to be in the wrong unit. */
     TIMESTAMP_UNIT_SUSPECT,
     /** Event time waits for a partition that has no records. */
@@ -186,5 +184,11 @@ public enum OperatorProblem implements ProblemCode {
     /** A full sink waits for a checkpoint, but Flink takes no more because a task has finished. */
     CHECKPOINTS_ENDED,
     /** Flink restarted a subtask that had committed its output without a checkpoint. */
-    RESTART_REPEATS_OUTPUT
+    RESTART_REPEATS_OUTPUT,
+    /**
+     * Records were late by timestamps that are assigned where partitions have been merged, so which ones depends on timing.
+     *
+     * @since 0.5.0
+     */
+    LATE_AFTER_MERGING
 }

@@ -7,7 +7,7 @@ import dev.gyre.stream.rows.RowsReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,7 +23,7 @@ final class Pages {
     private final RowCodec codec;
     private long range;
     private final LongConsumer onStoredBytes;
-    private final Map<Long, Page> cached = new HashMap<>();
+    private final Map<Long, Page> cached = new LinkedHashMap<>();
     private @Nullable Page current;
     private long lastNumber;
     private long count;

@@ -144,7 +144,7 @@ final class GroupRows implements RowStore {
     @Override
     public Scan scan(long range) {
         return new Scan() {
-            /** Is opened late, because it may read ahead, and a group may have thousands of ranges. */
+            // Opened late, because it may read ahead, and a group may have thousands of ranges.
             private RowStorage.@Nullable Cursor cursor;
 
             @Override

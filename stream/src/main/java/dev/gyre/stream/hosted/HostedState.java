@@ -109,7 +109,7 @@ public final class HostedState {
         restored.markFromEarlierRun();
         addSignatures(origin.signatures, restored);
         var found = new TreeMap<Section, Integer>(
-                Comparator.comparing(Section::operator).thenComparing(Section::group));
+                Comparator.comparing(Section::operator).thenComparingInt(Section::group));
         for (int group : rows.keySet()) {
             plan.dropped().forEach(name -> sections.remove(name, group));
             for (var operator : keyed) {

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,7 @@ final class MemoryRows implements RowStorage {
         return ranges.values().stream().mapToLong(TreeMap::size).sum();
     }
 
-    private TreeMap<ByteBuffer, byte[]> rows(int group, long range) {
+    private NavigableMap<ByteBuffer, byte[]> rows(int group, long range) {
         return ranges.computeIfAbsent(new Range(group, range), first -> new TreeMap<>());
     }
 
