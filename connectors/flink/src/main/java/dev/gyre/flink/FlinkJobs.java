@@ -94,6 +94,11 @@ public final class FlinkJobs {
             throw refused(
                     "the environment is in batch mode, which has no checkpoints and runs the stages one after the other. Use streaming mode, in which a job with bounded input ends too");
         }
+        try {
+            var unused = environment.getConfiguration().getOptional(StageState.CACHE_SIZE);
+        } catch (IllegalArgumentException e) {
+            throw refused(e.getMessage() + " Give a size such as 256m");
+        }
         if (!environment.isChainingEnabled()) {
             throw refused(
                     "operator chaining is disabled, but a source or a mapAsync must share a task with the operators that follow it");

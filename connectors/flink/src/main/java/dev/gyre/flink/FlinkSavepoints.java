@@ -70,7 +70,7 @@ public final class FlinkSavepoints {
             StageWithSavepoint stored, Kind kind, StreamExecutionEnvironment environment) {
         return OperatorTransformation.bootstrapWith(environment.fromData(0L))
                 .setMaxParallelism(stored.job().plan().groups())
-                .transform(new OperatorStateBootstrap(stored, kind));
+                .transform(new OperatorStateBootstrap(stored, kind).factory());
     }
 
     private static StateBootstrapTransformation<Long> keyed(

@@ -2,7 +2,6 @@ package dev.gyre.flink;
 
 import java.io.Serial;
 import org.apache.flink.core.fs.Path;
-import org.apache.flink.runtime.state.StateInitializationContext;
 import org.apache.flink.state.api.SavepointWriterOperatorFactory;
 import org.apache.flink.state.api.functions.KeyedStateBootstrapFunction;
 import org.apache.flink.state.api.output.operators.KeyedStateBootstrapOperator;
@@ -28,12 +27,10 @@ final class KeyedStateBootstrap extends KeyedStateBootstrapOperator<Integer, Lon
                 SimpleOperatorFactory.of(new KeyedStateBootstrap(stored, timestamp, savepoint));
     }
 
-    @Override
-    public void initializeState(StateInitializationContext context) throws Exception {
-        super.initializeState(context);
+    private void load() throws Exception {
         var stage = stored.stage();
         var task = getContainingTask().getEnvironment();
-        var store = context.getOperatorStateStore();
+        var store = getOperatorStateBackend();
         var state = StageState.open(stage, getKeyedStateBackend(), store, task);
         StageOperator.run(() -> {
             var share = stored.readShare(task.getTaskInfo());
@@ -44,6 +41,21 @@ final class KeyedStateBootstrap extends KeyedStateBootstrapOperator<Integer, Lon
             new ManifestState(stage, store).update();
             new SignatureState(stage, store).update(signatures);
         });
+    }
+
+    /** Loads the state only now, because Flink also initializes a second instance, which it never asks for its state. */
+    @Override
+    public void endInput() throws Exception {
+        BootstrapGuard.complete(getContainingTask(), () -> {
+            load();
+            super.endInput();
+        });
+    }
+
+    @Override
+    public void close() throws Exception {
+        BootstrapGuard.close(getContainingTask());
+        super.close();
     }
 
     /** The function of the operator, whose records only make Flink start it. */

@@ -10,10 +10,15 @@ import java.util.TreeMap;
 import org.apache.flink.api.common.TaskInfo;
 import org.apache.flink.api.common.state.ListStateDescriptor;
 import org.apache.flink.api.common.typeutils.base.array.BytePrimitiveArraySerializer;
+import org.apache.flink.core.fs.Path;
 import org.apache.flink.core.io.SimpleVersionedSerialization;
 import org.apache.flink.runtime.state.FunctionInitializationContext;
 import org.apache.flink.runtime.state.FunctionSnapshotContext;
+import org.apache.flink.runtime.state.StateInitializationContext;
+import org.apache.flink.state.api.SavepointWriterOperatorFactory;
 import org.apache.flink.state.api.functions.StateBootstrapFunction;
+import org.apache.flink.state.api.output.operators.StateBootstrapOperator;
+import org.apache.flink.streaming.api.operators.SimpleOperatorFactory;
 
 /**
  * Writes state without keys to a Flink savepoint: either a source's positions, in the form that Flink's source operator
@@ -35,6 +40,11 @@ final class OperatorStateBootstrap extends StateBootstrapFunction<Long> {
     OperatorStateBootstrap(StageWithSavepoint stored, Kind kind) {
         this.stored = stored;
         this.kind = kind;
+    }
+
+    /** Returns the factory of the operator that runs this function. */
+    SavepointWriterOperatorFactory factory() {
+        return (timestamp, savepoint) -> SimpleOperatorFactory.of(new Guarded(timestamp, savepoint, this));
     }
 
     /** Ignores the single record that triggers this function. */
@@ -79,4 +89,30 @@ final class OperatorStateBootstrap extends StateBootstrapFunction<Long> {
     /** Does nothing, because {@link #initializeState} has written the state. */
     @Override
     public void snapshotState(FunctionSnapshotContext context) {}
+
+    /** The operator of the function, whose failure fails the conversion. */
+    private static final class Guarded extends StateBootstrapOperator<Long> {
+        @Serial
+        private static final long serialVersionUID = 1L;
+
+        Guarded(long timestamp, Path savepoint, OperatorStateBootstrap function) {
+            super(0, timestamp, savepoint, function);
+        }
+
+        @Override
+        public void initializeState(StateInitializationContext context) throws Exception {
+            BootstrapGuard.run(getContainingTask(), () -> super.initializeState(context));
+        }
+
+        @Override
+        public void endInput() throws Exception {
+            BootstrapGuard.complete(getContainingTask(), super::endInput);
+        }
+
+        @Override
+        public void close() throws Exception {
+            BootstrapGuard.close(getContainingTask());
+            super.close();
+        }
+    }
 }

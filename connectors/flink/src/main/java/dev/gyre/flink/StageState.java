@@ -9,6 +9,7 @@ import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.MemorySize;
 import org.apache.flink.configuration.TaskManagerOptions;
 import org.apache.flink.runtime.execution.Environment;
+import org.apache.flink.runtime.execution.SuppressRestartsException;
 import org.apache.flink.runtime.state.KeyedStateBackend;
 
 /**
@@ -23,6 +24,8 @@ record StageState(HostedState hosted, KeyGroupState groups) {
 
     /** By default, the caches of all slots take one part in this many of the heap. They may overdraw that by half. */
     private static final int DEFAULT_HEAP_SHARE = 4;
+
+    private static final int MAX_HEAP_SHARE = 2;
 
     private static final String ADVICE_ON_HEAP =
             "With this state backend of Flink, all state is on the heap, where it takes"
@@ -60,6 +63,13 @@ record StageState(HostedState hosted, KeyGroupState groups) {
                 .getOptional(CACHE_SIZE)
                 .map(MemorySize::getBytes)
                 .orElse(Runtime.getRuntime().maxMemory() / DEFAULT_HEAP_SHARE / slots);
+        long heap = Runtime.getRuntime().maxMemory();
+        if (ofSlot > heap / MAX_HEAP_SHARE / slots) {
+            throw new SuppressRestartsException(new IllegalArgumentException(CACHE_SIZE.key() + " is " + (ofSlot >> 20)
+                    + " MiB for each of " + slots
+                    + " slots, but together they may take only half of this task manager's heap of "
+                    + (heap >> 20) + " MiB. Lower or remove the setting, or raise taskmanager.memory.task.heap.size"));
+        }
         long keyedStages = stage.all().stream()
                 .filter(each -> !each.keyedNames().isEmpty())
                 .count();

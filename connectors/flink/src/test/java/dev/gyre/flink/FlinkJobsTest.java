@@ -14,8 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.flink.api.common.RuntimeExecutionMode;
+import org.apache.flink.configuration.Configuration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -160,6 +162,26 @@ class FlinkJobsTest {
 
         assertThatThrownBy(() -> FlinkJobs.add(() -> Sample.WORDS.job("open", "out"), environment))
                 .hasMessageContainingAll("cannot run on Flink", "Use streaming mode");
+    }
+
+    @Test
+    void refusesACacheSizeThatIsNoSize() {
+        var environment = FlinkCluster.environment(1);
+        environment.configure(Configuration.fromMap(Map.of("gyre.state.cache-size", "banana")));
+
+        assertThatThrownBy(() -> FlinkJobs.add(() -> Sample.WORDS.job("open", "out"), environment))
+                .hasMessageContainingAll("cannot run on Flink", "gyre.state.cache-size", "such as 256m");
+    }
+
+    @Test
+    void cacheBeyondTheHeapFailsTheJob() {
+        var environment = FlinkCluster.environment(1);
+        environment.configure(
+                Configuration.fromMap(Map.of("state.backend.type", "rocksdb", "gyre.state.cache-size", "100t")));
+        FlinkJobs.add(() -> Sample.WORDS.job("open", "out"), environment);
+
+        assertThatThrownBy(() -> flink.awaitEnd(flink.start(environment.getStreamGraph())))
+                .hasStackTraceContaining("only half of this task manager's heap");
     }
 
     @Test

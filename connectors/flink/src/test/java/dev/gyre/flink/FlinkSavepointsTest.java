@@ -19,6 +19,7 @@ import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.testsupport.ReleaseCheck;
 import dev.gyre.testsupport.Slow;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -201,6 +202,23 @@ class FlinkSavepointsTest {
         assertThat(FlinkJobsTest.lines(Path.of(out)).stream()
                         .collect(Collectors.groupingBy(line -> line, Collectors.counting())))
                 .isEqualTo(Map.of("40", 100L, "20", 100L));
+    }
+
+    @Test
+    void conversionFailsIfItsTasksCannotReadTheSavepoint() throws Exception {
+        var gate = "a savepoint that vanishes";
+        var out = folder.resolve("none").toString();
+        var saved = suspended(() -> perUser(gate, out, false), gate, GatedSource.FEW);
+        var savepoint = folder.resolve("savepoint");
+        var writing = Backend.HEAP.environment(2, folder);
+        writing.getCheckpointConfig().disableCheckpointing();
+        FlinkSavepoints.add(
+                () -> perUser(gate, out, false), saved, savepoint.toUri().toString(), writing);
+        Files.move(saved, folder.resolve("elsewhere"));
+
+        assertThatThrownBy(() -> flink.awaitEnd(flink.start(writing.getStreamGraph())))
+                .hasStackTraceContaining(saved.toString());
+        assertThat(savepoint.resolve("_metadata")).doesNotExist();
     }
 
     /** Buffered records, timers, maps and rows carry over, through a converter with another parallelism. */
