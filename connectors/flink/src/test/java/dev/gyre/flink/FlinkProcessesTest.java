@@ -4,6 +4,7 @@ import static dev.gyre.flink.LargeStateJob.FIRST_SMALL_ROUND;
 import static dev.gyre.flink.LargeStateJob.ITEM_BYTES;
 import static dev.gyre.flink.LargeStateJob.LAST_ROUND;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.gyre.flink.LargeStateJob.Command;
 import dev.gyre.testsupport.Effort;
@@ -85,6 +86,7 @@ class FlinkProcessesTest {
             flink.awaitRunning(rescaled, () -> true);
             flink.checkpoint(rescaled); // the first after a savepoint is not incremental
             report("rescaled");
+            awaitCompactions(flink, rescaled);
             for (int round = FIRST_SMALL_ROUND; round < LAST_ROUND; round++) {
                 read(flink, rescaled, job, round);
                 long bytes = flink.checkpoint(rescaled);
@@ -103,6 +105,20 @@ class FlinkProcessesTest {
         assertThat(Collections.min(smallCheckpoints))
                 .as("the least of %s bytes that checkpoints have written after small changes", smallCheckpoints)
                 .isLessThan(STATE_BYTES / 20);
+    }
+
+    /** Takes checkpoints until RocksDB has stopped rewriting the files that the change of parallelism has left. */
+    private void awaitCompactions(FlinkProcesses flink, JobID idle) {
+        await("the end of compactions")
+                .atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(10L * MEGABYTES))
+                .until(
+                        () -> {
+                            long bytes = flink.checkpoint(idle);
+                            report("no change has written " + bytes);
+                            return bytes;
+                        },
+                        bytes -> bytes < STATE_BYTES / 20);
     }
 
     private void saveLocally(LargeStateJob job) throws Exception {
