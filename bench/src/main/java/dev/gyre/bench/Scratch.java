@@ -2,11 +2,14 @@ package dev.gyre.bench;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Comparator;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Set;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A temporary directory for logs and stores, deleted on close. Also reports the type of its file system. */
 public final class Scratch implements AutoCloseable {
@@ -47,15 +50,31 @@ public final class Scratch implements AutoCloseable {
         return !NO_DISKS.contains(Files.getFileStore(dir).type());
     }
 
-    /** Deletes a folder and all that is in it. */
+    /** Deletes a folder and all that is in it. An engine that is shutting down may delete parts of it at the same time. */
     public static void delete(Path path) {
-        if (!Files.exists(path)) {
-            return;
-        }
-        try (Stream<Path> all = Files.walk(path)) {
-            for (var each : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(each);
-            }
+        try {
+            Files.walkFileTree(path, new SimpleFileVisitor<>() {
+                @Override
+                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+                    Files.deleteIfExists(file);
+                    return FileVisitResult.CONTINUE;
+                }
+
+                @Override
+                public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
+                    return failure instanceof NoSuchFileException
+                            ? FileVisitResult.CONTINUE
+                            : super.visitFileFailed(file, failure);
+                }
+
+                @Override
+                public FileVisitResult postVisitDirectory(Path folder, @Nullable IOException failure)
+                        throws IOException {
+                    var result = super.postVisitDirectory(folder, failure);
+                    Files.deleteIfExists(folder);
+                    return result;
+                }
+            });
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
