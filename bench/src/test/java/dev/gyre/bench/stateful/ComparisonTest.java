@@ -31,7 +31,7 @@ class ComparisonTest {
 
     /** Returns whether a run passes in which the contenders report these digests. */
     private static boolean passes(Workload workload, Digest... digests) {
-        var contenders = List.of(Contender.values());
+        var contenders = List.of(Contender.GYRE, Contender.FLINK);
         var comparison =
                 new Comparison(contenders, List.of(workload), new PrintStream(OutputStream.nullOutputStream()));
         var phases = List.of(new Workload.Phase(workload.name(), 100, new Meter.Span(1, 2, 3, 4)));
