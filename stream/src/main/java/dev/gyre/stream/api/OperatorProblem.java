@@ -184,11 +184,5 @@ public enum OperatorProblem implements ProblemCode {
     /** A full sink waits for a checkpoint, but Flink takes no more because a task has finished. */
     CHECKPOINTS_ENDED,
     /** Flink restarted a subtask that had committed its output without a checkpoint. */
-    RESTART_REPEATS_OUTPUT,
-    /**
-     * Records were late by timestamps that are assigned where partitions have been merged, so which ones depends on timing.
-     *
-     * @since 0.5.0
-     */
-    LATE_AFTER_MERGING
+    RESTART_REPEATS_OUTPUT
 }

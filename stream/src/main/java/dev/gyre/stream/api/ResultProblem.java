@@ -3,8 +3,8 @@ package dev.gyre.stream.api;
 import dev.gyre.core.ProblemCode;
 
 /**
- * The codes of a job that concern {@linkplain dev.gyre.core.ResultImpact wrong results} in general. Those for particular
- * causes are in {@link OperatorProblem}.
+ * The codes of a job that concern {@linkplain dev.gyre.core.ResultImpact wrong results}. Further ones are in
+ * {@link OperatorProblem}.
  *
  * @since 0.5.0
  */
@@ -15,6 +15,9 @@ public enum ResultProblem implements ProblemCode {
      * wrong}.
      */
     RECORDS_IN_DOUBT,
+
+    /** Records were late by timestamps that are assigned where partitions have been merged, so which ones depends on timing. */
+    LATE_AFTER_MERGING,
 
     /** An acknowledgement is refused, because the job has no such finding. */
     NOTHING_TO_ACKNOWLEDGE

@@ -1,8 +1,10 @@
 package dev.gyre.stream.operator;
 
+import dev.gyre.core.ProblemCode;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.ReadStatus;
+import dev.gyre.stream.api.ResultProblem;
 import dev.gyre.stream.time.Frontier;
 import dev.gyre.stream.time.StreamReport;
 import java.util.ArrayList;
@@ -124,7 +126,7 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
             lastTime = time;
         }
 
-        void report(OperatorProblem code, String what, String advice, List<Notice> notices) {
+        void report(ProblemCode code, String what, String advice, List<Notice> notices) {
             if (count > 0) {
                 var last = ", most recently one with timestamp " + EventTime.instant(lastTime);
                 notices.add(new Notice(count, code.problem(what + last + ": " + advice)));
@@ -537,7 +539,7 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
                 "wait longer with maxOutOfOrderness(…), or divert them with lateTo(…)",
                 notices);
         lateBehindExchange.report(
-                OperatorProblem.LATE_AFTER_MERGING,
+                ResultProblem.LATE_AFTER_MERGING,
                 "were late by timestamps that are assigned after a union, distribute or keyBy, where the order of records differs from run to run",
                 "assign the timestamps directly after the source, or raise maxOutOfOrderness(…)",
                 notices);
