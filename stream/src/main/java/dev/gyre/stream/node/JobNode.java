@@ -518,6 +518,11 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                         .map(last -> new StateQueries.Snapshot(last, parts.storeToRestoreFrom(state, node))));
     }
 
+    /** Returns a promise that succeeds when this node has applied every entry that is committed now. */
+    Promise<Long> catchUp() {
+        return raft.read();
+    }
+
     /** Returns the status that this node knows now. */
     StatusRecord status(String request) {
         watchLeader();

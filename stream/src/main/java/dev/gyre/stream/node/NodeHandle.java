@@ -4,6 +4,7 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
+import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.handle.JobHandle;
@@ -66,16 +67,23 @@ public final class NodeHandle implements JobHandle {
 
     /** Requests the whole status, of which {@link JobStatus} shows a part. */
     public CompletableFuture<Outcome<StatusRecord>> status() {
-        return read(this::currentStatus);
+        return reads.submit(READ_TIMEOUT, this::currentStatus);
     }
 
-    private StatusRecord currentStatus() {
-        return amendment.apply(job.status("status"));
+    /**
+     * Returns the node's status with its amendment. An amendment comes from another node of this process, which may have
+     * applied more of the log than this one, such as the finding at which it has stopped. So this node catches up first.
+     */
+    private Promise<StatusRecord> currentStatus() {
+        var own = job.status("status");
+        return amendment.apply(own).equals(own)
+                ? Promises.ok(own)
+                : job.catchUp().then(anyOutcome -> Promises.ok(amendment.apply(job.status("status"))));
     }
 
     /** Requests the status once the job has stopped, or after a few seconds. */
     public CompletableFuture<Outcome<StatusRecord>> statusWhenStopped() {
-        return reads.submit(TIMEOUT, () -> job.awaitStop().map(hasStopped -> currentStatus()));
+        return reads.submit(TIMEOUT, () -> Promises.after(job.awaitStop(), hasStopped -> currentStatus()));
     }
 
     /** Requests the job's recent history, and what its workers have noticed. */
