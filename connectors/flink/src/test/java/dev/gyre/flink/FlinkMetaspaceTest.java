@@ -1,6 +1,7 @@
 package dev.gyre.flink;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.gyre.flink.LargeStateJob.Command;
 import dev.gyre.testsupport.Effort;
@@ -12,14 +13,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.apache.flink.util.ChildFirstClassLoader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Submits a jar to one session cluster again and again. {@code -Dgyre.submissions} overrides how often. */
+/** Submits a jar to one session cluster again and again. */
 @Slow
 class FlinkMetaspaceTest {
-    private static final int SUBMISSIONS = Integer.getInteger("gyre.submissions", Effort.scale(4, 100));
+    private static final int SUBMISSIONS = Effort.scale(4, 100);
 
     /** The submissions that load the classes of Flink itself. */
     private static final int WARM_UP = Math.max(1, SUBMISSIONS / 10);
@@ -30,13 +32,15 @@ class FlinkMetaspaceTest {
     /** Soft references are cleared at once. Otherwise they keep the classes of recent jobs until the metaspace is needed. */
     private static final List<String> JVM_OPTIONS = List.of("-XX:TieredStopAtLevel=1", "-XX:SoftRefLRUPolicyMSPerMB=0");
 
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
 
     @Test
     void submissionsLeaveTheMetaspaceOfATaskManagerFlat() throws Exception {
         var used = new TreeMap<Integer, Long>();
-        try (var flink = new FlinkProcesses(folder.resolve("flink"), Duration.ofMinutes(2), JVM_OPTIONS)) {
+        try (var flink = new FlinkProcesses(folder.resolve("flink"), PATIENCE, JVM_OPTIONS)) {
             var taskManager = flink.startTaskManager();
             var jar = JobJar.write(LargeStateJob.class, folder.resolve("job.jar"));
             flink.awaitFreeSlots();
@@ -48,6 +52,10 @@ class FlinkMetaspaceTest {
                 LargeStateOutput.assertExact(job);
                 flink.awaitFreeSlots();
                 if (count == WARM_UP || count == SUBMISSIONS / 2 || count == SUBMISSIONS) {
+                    // A slot is reported as free before its job's threads and class loader have been released.
+                    await("the unloading of all jobs' classes")
+                            .atMost(PATIENCE)
+                            .until(() -> taskManager.reachableClassLoaders(ChildFirstClassLoader.class), Long.valueOf(0)::equals);
                     used.put(count, taskManager.metaspaceBytes());
                     System.out.println("metaspace after " + count + " submissions: task manager " + used.get(count)
                             + ", job manager " + flink.jobManager().metaspaceBytes());

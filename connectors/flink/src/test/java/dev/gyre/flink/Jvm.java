@@ -57,6 +57,15 @@ final class Jvm implements AutoCloseable {
                 METASPACE.matcher(counters).results().findFirst().orElseThrow().group(1));
     }
 
+    /** Collects the garbage, and returns the number of class loaders of a type that remain. */
+    long reachableClassLoaders(Class<? extends ClassLoader> type) throws IOException, InterruptedException {
+        diagnose("GC.run");
+        return diagnose("VM.classloader_stats")
+                .lines()
+                .filter(line -> line.strip().endsWith(type.getName()))
+                .count();
+    }
+
     private String diagnose(String command) throws IOException, InterruptedException {
         var jcmd = new ProcessBuilder(tool("jcmd"), String.valueOf(process.pid()), command)
                 .redirectErrorStream(true)
