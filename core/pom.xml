@@ -58,4 +58,27 @@
       <artifactId>gyre-test-support</artifactId>
     </dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <targetPath>META-INF</targetPath>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+      </resource>
+      <!-- The start scripts of applications have the same JVM options as the launcher. -->
+      <resource>
+        <directory>../maelstrom-bin</directory>
+        <targetPath>dev/gyre/core/host/launch</targetPath>
+        <includes>
+          <include>*.options</include>
+        </includes>
+      </resource>
+    </resources>
+  </build>
 </project>

@@ -120,6 +120,7 @@ record NewProject(String name, String workload, NodeTemplate template, Optional<
                 .replace("@WORKLOAD@", workload)
                 .replace("@LIBRARY@", template.library())
                 .replace("@CLASS@", mainClass())
+                .replace("@SIMPLE_CLASS@", template.className())
                 .replace("@SUMMARY@", template.summary())
                 .replace("@TEST@", testCommand())
                 .replace("@SIMULATE@", simulateCommand())
