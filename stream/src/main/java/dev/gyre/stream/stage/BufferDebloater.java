@@ -7,6 +7,8 @@ package dev.gyre.stream.stage;
  *
  * <p>Throughput is measured from the end of one batch to the end of the next, provided that the next was already
  * waiting. So it reflects backpressure from downstream as well as the stage's own speed.
+ *
+ * <p>The window is also bounded in bytes, by a sample of each batch that arrives.
  */
 public final class BufferDebloater {
     /** The time to process a full window: far longer than a credit round trip, and a short delay for a snapshot. */
@@ -17,6 +19,12 @@ public final class BufferDebloater {
 
     /** The smallest window, in records. */
     private static final int MIN_WINDOW = 8;
+
+    /** The heap that the records of one sender may take while they wait. */
+    private static final long MAX_WINDOW_BYTES = 8 << 20;
+
+    /** The estimated size of a record. It rises at once, and falls by an eighth with each batch. */
+    private long recordBytes = 1;
 
     private long records;
     private long nanos;
@@ -50,6 +58,16 @@ public final class BufferDebloater {
         }
     }
 
+    /** Records the size of a record that has arrived. */
+    void weigh(long bytes) {
+        recordBytes = Math.max(Math.max(1, bytes), recordBytes - recordBytes / 8);
+    }
+
+    /** Returns the largest window that the size of the records allows. */
+    public int maxWindowBySize() {
+        return (int) Math.max(MIN_WINDOW, MAX_WINDOW_BYTES / recordBytes);
+    }
+
     /**
      * Returns the window of each sender, in records.
      *
@@ -61,6 +79,7 @@ public final class BufferDebloater {
             return Math.clamp(fixedWindow, MIN_WINDOW, maxWindow);
         }
         long nanosPerRecord = nanos / Math.max(1, records) * senders;
-        return nanosPerRecord == 0 ? maxWindow : Math.clamp(TARGET_NANOS / nanosPerRecord, MIN_WINDOW, maxWindow);
+        int limit = Math.min(maxWindow, maxWindowBySize());
+        return nanosPerRecord == 0 ? limit : Math.clamp(TARGET_NANOS / nanosPerRecord, MIN_WINDOW, limit);
     }
 }

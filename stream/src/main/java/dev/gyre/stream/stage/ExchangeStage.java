@@ -1,6 +1,7 @@
 package dev.gyre.stream.stage;
 
 import dev.gyre.core.InvariantViolation;
+import dev.gyre.core.types.ValueWeight;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.exchange.Batch;
 import dev.gyre.stream.exchange.Intake;
@@ -109,6 +110,17 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
     /** Returns the number in the plan of the edge that leads to this stage's first input. */
     public int firstEdge() {
         return plan.firstEdge();
+    }
+
+    /** Takes the size of a record from a batch that has arrived, and returns the largest window for such records. */
+    public int weigh(Batch batch) {
+        try {
+            debloater.weigh(ValueWeight.closely(batch.values[batch.size() - 1]));
+        } catch (RuntimeException e) {
+            // An accessor or a collection of the application has thrown. If that matters, the operator that uses it
+            // reports it.
+        }
+        return debloater.maxWindowBySize();
     }
 
     public Intake intake() {

@@ -1,6 +1,7 @@
 package dev.gyre.stream.transport;
 
 import dev.gyre.core.InvariantViolation;
+import dev.gyre.stream.exchange.Batch;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Numbers;
 import dev.gyre.stream.exchange.Records;
@@ -78,7 +79,21 @@ public final class ExchangeChannels implements ItemTransport {
             windowsOf(edge).remove(sender); // the sender is joining, and has lost any credit from an earlier membership
         }
         var stage = receiver(edge);
+        if (item instanceof Batch batch && batch.size() > 0) {
+            shrinkWindow(edge, sender, stage.weigh(batch));
+        }
         stage.intake().offer(edge - stage.firstEdge(), sender, item);
+    }
+
+    /** Takes credit back as soon as large records arrive, because the stage may be too busy to reach them for a long time. */
+    private void shrinkWindow(int edge, int sender, int window) {
+        if (window < ExchangeOutlet.MAX_CREDIT / 2) {
+            int left = windowsOf(edge).getOrDefault(sender, ExchangeOutlet.INITIAL_CREDIT);
+            if (left > 2 * window) {
+                windowsOf(edge).put(sender, window);
+                grant(edge, sender, window - left);
+            }
+        }
     }
 
     private ExchangeStage receiver(int edge) {
@@ -133,10 +148,16 @@ public final class ExchangeChannels implements ItemTransport {
         int more = window - left;
         boolean isDue = more >= window / GRANT_SHARE || more <= -window;
         known.put(sender, isDue ? window : left);
-        if (isDue && sender == workerId) {
-            granted(edge, workerId, more);
-        } else if (isDue) {
-            send(sender, new Frame.Credit(generation, edge, more));
+        if (isDue) {
+            grant(edge, sender, more);
+        }
+    }
+
+    private void grant(int edge, int sender, int records) {
+        if (sender == workerId) {
+            granted(edge, workerId, records);
+        } else {
+            send(sender, new Frame.Credit(generation, edge, records));
         }
     }
 

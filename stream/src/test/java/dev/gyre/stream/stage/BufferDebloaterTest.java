@@ -29,6 +29,17 @@ class BufferDebloaterTest {
     }
 
     @Test
+    void largeRecordsShrinkTheWindowAtOnceAndSmallOnesRestoreIt() {
+        inFlight.weigh(100);
+        inFlight.weigh(1 << 17);
+        assertThat(inFlight.window(1, ExchangeOutlet.MAX_CREDIT)).isEqualTo(64);
+        for (int i = 0; i < 50; i++) {
+            inFlight.weigh(100);
+        }
+        assertThat(inFlight.window(1, ExchangeOutlet.MAX_CREDIT)).isEqualTo(ExchangeOutlet.MAX_CREDIT);
+    }
+
+    @Test
     void fastStageHasTheWholeWindow() {
         assertThat(inFlight.window(1, ExchangeOutlet.MAX_CREDIT)).isEqualTo(ExchangeOutlet.MAX_CREDIT);
         take(100, 1000, MILLI, 0);

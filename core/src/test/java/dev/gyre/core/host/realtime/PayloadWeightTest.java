@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.gyre.core.types.ValueWeight;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ class PayloadWeightTest {
     @ParameterizedTest
     @MethodSource("megabytes")
     void largePayloadIsCountedByWhatItHolds(Any payload) {
-        assertThat(PayloadWeight.bytes(payload)).isBetween(MEGABYTE * 9L / 10, MEGABYTE * 5L / 4);
+        assertThat(ValueWeight.roughly(payload)).isBetween(MEGABYTE * 9L / 10, MEGABYTE * 5L / 4);
     }
 
     @Test
@@ -58,7 +59,7 @@ class PayloadWeightTest {
         cycle.add(cycle);
         JsonNode none = JsonNodeFactory.instance.nullNode();
         for (var content : Arrays.asList(null, List.of(), Map.of(), Optional.empty(), none, cycle, new Object[5])) {
-            assertThat(PayloadWeight.bytes(new Any(content))).isBetween(16L, 500L);
+            assertThat(ValueWeight.roughly(new Any(content))).isBetween(16L, 500L);
         }
     }
 
