@@ -220,14 +220,18 @@ final class RowWriter {
 
     /** Writes and deletes rows of one layout, in order. */
     static void write(Connection connection, List<Row> rows) throws SQLException {
+        if (rows.isEmpty()) {
+            return;
+        }
         var binder = ValueBinder.of(connection);
+        var labels = EnumLabels.of(connection, rows.getFirst().layout());
         for (int next = 0; next < rows.size(); ) {
-            next = writeRun(connection, binder, rows, next);
+            next = writeRun(connection, binder, labels, rows, next);
         }
     }
 
     /** Executes one statement for consecutive rows, and returns the index of the first row that needs the other. */
-    private static int writeRun(Connection connection, ValueBinder binder, List<Row> rows, int from)
+    private static int writeRun(Connection connection, ValueBinder binder, EnumLabels labels, List<Row> rows, int from)
             throws SQLException {
         var first = rows.get(from);
         var sql = first.isDeletion()
@@ -252,7 +256,10 @@ final class RowWriter {
                 if (needsDistinctKeys) {
                     keys.add(row.key());
                 }
-                binder.bind(prepared, row.values(), first.layout().statement().isEmpty());
+                binder.bind(
+                        prepared,
+                        labels.respell(row.values()),
+                        first.layout().statement().isEmpty());
                 prepared.addBatch();
                 batched++;
                 bytes += row.bytes();
