@@ -57,4 +57,16 @@
       <artifactId>gyre-test-support</artifactId>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- Some tests have tables that exceed this heap. -->
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <argLine>-Xmx256m -XX:+UseSerialGC ${test.jit}</argLine>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -23,11 +23,14 @@ record Capture(
     /** The seconds after which a server that does not answer counts as unreachable. */
     private static final String TIMEOUT_SECONDS = "60";
 
-    /** Makes the text of values the same in queries and in the log, whatever the server's settings are. */
+    /**
+     * Makes the text of values the same in queries and in the log, whatever the server's settings are. The wait for a lock is
+     * limited, but longer than the second after which an autovacuum gives way.
+     */
     private static final String SESSION =
             "SET TimeZone = 'UTC'; SET bytea_output = hex; SET extra_float_digits = 3; SET IntervalStyle = iso_8601;"
                     + " SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0; SET row_security = off;"
-                    + " SET jit = off; SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'transaction_timeout'";
+                    + " SET lock_timeout = '3s'; SET jit = off; SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'transaction_timeout'";
 
     /** Returns these settings for a {@link ReconciledSource}. */
     Capture reconciled(String replay) {

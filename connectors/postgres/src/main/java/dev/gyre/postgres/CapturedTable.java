@@ -46,24 +46,33 @@ record CapturedTable(
                quote_ident(n.nspname), c.relnatts
         FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = to_regclass(?)""";
 
-    /** A change of the type creates the default again, and fewer other statements touch that than the column's own row. */
+    /**
+     * The key is the primary one, or else the oldest unique index that identifies every row. A change of the type creates the default
+     * again, and fewer other statements touch that than the column's own row.
+     */
     private static final String COLUMNS = """
         SELECT attnum, attname, quote_ident(attname), coalesce(base.typname, t.typname),
                '::' || format_type(atttypid, atttypmod)
                    || CASE attcollation WHEN 0 THEN '' ELSE ' COLLATE ' || attcollation::regcollation END,
-               array_position(key.conkey, attnum) AS place, attgenerated <> '',
+               array_position(key.columns, attnum) AS place, attgenerated <> '',
                coalesce(nullif(coalesce(base.oid, t.oid), 'varchar'::regtype::oid), 'text'::regtype::oid),
                coalesce((SELECT oid::text FROM pg_attrdef WHERE adrelid = attrelid AND adnum = attnum), a.xmin::text),
                (SELECT string_agg(to_hex(hashtextextended(enumlabel::text, e.oid::int8)), E'\\n' ORDER BY e.oid) FROM pg_enum e
                 WHERE enumtypid IN (t.oid, t.typelem, base.oid, base.typelem)),
                attname IN (SELECT attname FROM pg_attribute WHERE attrelid = ANY (?::oid[]) AND atthasmissing)
         FROM pg_attribute a JOIN pg_type t ON t.oid = atttypid LEFT JOIN pg_type base ON base.oid = t.typbasetype
-        LEFT JOIN pg_constraint key ON key.conrelid = attrelid AND key.contype = 'p' AND NOT key.condeferrable
+        LEFT JOIN LATERAL (
+            SELECT columns FROM pg_index, LATERAL (SELECT (indkey::int2[])[0:indnkeyatts - 1] AS columns) listed
+            WHERE indrelid = a.attrelid AND indisunique AND indimmediate
+            AND (indisprimary OR indisvalid AND indpred IS NULL AND indexprs IS NULL AND NOT EXISTS (
+                SELECT FROM pg_attribute WHERE attrelid = indrelid AND attnum = ANY (columns) AND (NOT attnotnull OR attgenerated <> '')))
+            ORDER BY indisprimary DESC, indexrelid LIMIT 1) key ON true
         WHERE attrelid = ?::oid AND attnum > 0 AND NOT attisdropped ORDER BY place, attnum""";
 
     private static final String MEMBERS = TREE + """
         SELECT c.oid, relfilenode, reltoastrelid, attachment, format('%s.%I', relnamespace::regnamespace, relname),
-               relkind = 'p' OR relreplident = 'f', relkind = 'p' OR relkind = 'r' AND relpersistence = 'p', relreplident = 'd'
+               relkind = 'p' OR relreplident = 'f', relkind = 'p' OR relkind = 'r' AND relpersistence = 'p',
+               relreplident = 'd', EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND indimmediate)
         FROM tree JOIN pg_class c ON c.oid = member ORDER BY 1""";
 
     /**
@@ -96,9 +105,11 @@ record CapturedTable(
      * The table itself or a partition.
      *
      * @param hasIdentity whether it logs as much of an old row as the source needs
+     * @param needsOnlyKey whether the primary key of an old row is enough
      * @param beganEmpty whether it is a new partition whose rows are all in the log
      */
-    record Member(Schema.Relation relation, String name, boolean hasIdentity, boolean beganEmpty) {}
+    record Member(
+            Schema.Relation relation, String name, boolean hasIdentity, boolean needsOnlyKey, boolean beganEmpty) {}
 
     /** Describes all tables of a source. */
     static List<CapturedTable> allOf(Connection connection, Capture capture) throws SQLException {
@@ -168,7 +179,8 @@ record CapturedTable(
             }
         }
         if (key.isEmpty()) {
-            throw selection.failure("needs a primary key that is neither deferrable nor generated");
+            throw selection.failure(
+                    "needs a primary key, or a unique index on columns that are NOT NULL, which is neither deferrable nor generated");
         }
         var misfit = selection.type().misfit(columns);
         if (misfit.isPresent()) {
@@ -207,12 +219,14 @@ record CapturedTable(
                     Long.parseLong(row.get(1)),
                     Long.parseLong(row.get(2)),
                     Long.parseLong(row.get(3)));
-            boolean hasIdentity = Sql.isTrue(row.get(5)) || (selection.isReconciled() && Sql.isTrue(row.get(7)));
+            boolean needsOnlyKey = selection.isReconciled() && Sql.isTrue(row.get(8));
+            boolean hasIdentity = Sql.isTrue(row.get(5)) || (needsOnlyKey && Sql.isTrue(row.get(7)));
             boolean isNew = !known.isEmpty() && !knownOids.contains(relation.oid());
             members.add(new Member(
                     relation,
                     row.get(4),
                     hasIdentity,
+                    needsOnlyKey,
                     isNew && Sql.isTrue(Sql.value(connection, BEGAN_EMPTY, row.get(0)))));
         }
         return members;
@@ -235,16 +249,16 @@ record CapturedTable(
     }
 
     private String identityStatements() {
-        var identity = selection.isReconciled() ? "DEFAULT" : "FULL";
         return members.stream()
                 .filter(member -> !member.hasIdentity)
-                .map(member -> "ALTER TABLE " + member.name + " REPLICA IDENTITY " + identity)
+                .map(member -> "ALTER TABLE " + member.name + " REPLICA IDENTITY "
+                        + (member.needsOnlyKey ? "DEFAULT" : "FULL"))
                 .collect(Collectors.joining("; "));
     }
 
     private String identityAdvice(Connection connection) throws SQLException {
         var partial = Publication.omittingColumnsOf(connection, name);
-        return partial.isEmpty() || selection.isReconciled()
+        return partial.isEmpty() || members.stream().allMatch(Member::needsOnlyKey)
                 ? "Run " + identityStatements() + ", with a lock_timeout if the table is in use"
                 : "It needs REPLICA IDENTITY FULL, but the server would then refuse its updates and deletions, because the publications "
                         + partial

@@ -134,6 +134,13 @@ record ChangeFetcher(Capture capture, Feed feed, Setup setup) implements Backgro
         var publication = new Publication(control, capture);
         publication.keepTablesWritable();
         feed.measure(slot);
+        var anchor = feed.position().anchor();
+        if (anchor.isPresent()) {
+            new AnchorCheck(slot, feed, anchor.get()).run(self);
+            if (self.isClosed()) {
+                return;
+            }
+        }
         var catalog = new Catalog(capture, control, feed, tables);
         catalog.align();
         if (capture.hasTruncations() && !isStart) {
@@ -146,8 +153,7 @@ record ChangeFetcher(Capture capture, Feed feed, Setup setup) implements Backgro
             feed.status = ReadStatus.BEHIND;
             new InitialLoad(capture, catalog, control, feed).run(self);
         }
-        if (!self.isClosed()) {
-            replay(catalog);
+        if (!self.isClosed() && replay(catalog, slot, self)) {
             var decoder = new LogDecoder(capture, catalog, control, feed, self);
             var advancer = new SlotAdvancer(slot, feed);
             while (follow(slot, publication, catalog, decoder, advancer, self)) {
@@ -182,19 +188,32 @@ record ChangeFetcher(Capture capture, Feed feed, Setup setup) implements Backgro
         }
     }
 
-    /** Replays the kept rows if the program or the position asks for that. */
-    private void replay(Catalog catalog) {
+    /** Replays the kept rows if the program or the position asks for that. Returns false if {@code self} is closed first. */
+    private boolean replay(Catalog catalog, Slot slot, BackgroundThread self)
+            throws SQLException, InterruptedException {
+        var passes = new BucketPasses(catalog, slot.control(), feed, condition -> {
+            while (!self.isClosed() && !condition.getAsBoolean()) {
+                feed.measureIfDue(slot);
+                self.pause(CHECK);
+            }
+            return !self.isClosed();
+        });
         for (int i = 0; i < catalog.size(); i++) {
             var version = catalog.table(i).selection().replay();
-            var sender = catalog.sender(i).filter(rows -> rows.kept().needsReplay(version));
-            if (sender.isPresent()) {
-                var replayed = feed.position().tables().get(i).replayed(version);
-                feed.add(
-                        feed.position().with(i, replayed, 0),
-                        0,
-                        step -> sender.get().toAll(RowEvent.Kind.REPLAY, step));
+            var kept = feed.position().tables().get(i).kept().filter(rows -> rows.needsReplay(version));
+            if (kept.isPresent()) {
+                feed.status = ReadStatus.BEHIND;
+                var start = kept.get()
+                        .pass()
+                        .filter(pass -> pass.kind() == RowEvent.Kind.REPLAY
+                                && pass.version().equals(version))
+                        .orElse(new Progress.Pass(RowEvent.Kind.REPLAY, version, 0));
+                if (!passes.run(i, start, 0, progress -> progress.replayed(version))) {
+                    return false;
+                }
             }
         }
+        return true;
     }
 
     /** Reads one stream of the log. Returns true if it was interrupted for the advancer, and false if {@code self} is closed. */
@@ -209,7 +228,7 @@ record ChangeFetcher(Capture capture, Feed feed, Setup setup) implements Backgro
         // Closing the connection frees the slot at once. Closing the stream would read the rest of a transaction.
         try (var replication = capture.connectForReplication()) {
             feed.position().history().require(replication);
-            var stream = slot.stream(replication, feed.position().lsn());
+            var stream = slot.stream(replication, feed.position().lsn(), capture.hasTruncations());
             // The server would silently begin later if another client had just advanced the slot.
             feed.measure(slot);
             feed.status = ReadStatus.BEHIND;

@@ -42,7 +42,7 @@ final class ChangeReader<T> implements Source.Partition<T> {
         this.capture = capture;
         this.position = stored.map(Position::parse).orElse(Position.START);
         this.envelope = new Envelope(form, stored.map(Position::numbered).orElse(0L));
-        this.feed = new Feed(readAhead.newQueue(this::wake), position, form != Envelope.Form.BARE);
+        this.feed = new Feed(readAhead, this::wake, position, form != Envelope.Form.BARE);
         this.mayUndoSetup = position.isStart();
         this.setup = new Setup(capture);
         this.thread = BackgroundThread.start("postgres-" + capture.slot(), new ChangeFetcher(capture, feed, setup));
@@ -69,7 +69,7 @@ final class ChangeReader<T> implements Source.Partition<T> {
         return Polled.MORE;
     }
 
-    /** Returns whether a reload waits for a snapshot of the job. Any thread may call this. */
+    /** Returns whether a reload or a replay waits for a snapshot of the job. Any thread may call this. */
     boolean awaitsSnapshot() {
         return feed.awaitsSnapshot;
     }
@@ -85,7 +85,10 @@ final class ChangeReader<T> implements Source.Partition<T> {
 
     @Override
     public ReadStatus statusAfterPoll() {
-        return hasSteps() ? ReadStatus.BEHIND : feed.status;
+        if (hasSteps()) {
+            return ReadStatus.BEHIND;
+        }
+        return feed.isStale() ? ReadStatus.UNREACHABLE : feed.status;
     }
 
     @Override
@@ -97,7 +100,9 @@ final class ChangeReader<T> implements Source.Partition<T> {
     @Override
     public Lag inputLag() {
         long end = feed.endLsn;
-        return position.isLoading() || end == 0 ? Lag.UNKNOWN : Lag.ofBytes(Math.max(0, end - position.lsn()));
+        return position.isLoading() || end == 0 || feed.isStale()
+                ? Lag.UNKNOWN
+                : Lag.ofBytes(Math.max(0, end - position.lsn()));
     }
 
     @Override
@@ -115,6 +120,10 @@ final class ChangeReader<T> implements Source.Partition<T> {
         feed.loadWarning.ifPresent(warnings::add);
         if (feed.status == ReadStatus.UNREACHABLE) {
             warnings.add(OperatorProblem.PARTITION_UNREACHABLE.problem(feed.outage));
+        } else if (feed.isStale()) {
+            warnings.add(OperatorProblem.PARTITION_UNREACHABLE.problem(
+                    "the server of " + capture + " has not answered for more than " + Feed.STALE.toSeconds()
+                            + " s. Look for the application \"gyre " + capture.slot() + "\" in pg_stat_activity"));
         }
         if (Boolean.TRUE.equals(feed.hasFoundSlot)) {
             warnings.add(OperatorProblem.SLOT_ALREADY_EXISTED.problem(

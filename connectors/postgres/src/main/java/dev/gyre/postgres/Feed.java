@@ -5,10 +5,12 @@ import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.connector.ReadAhead;
 import dev.gyre.stream.connector.RefreshRequests;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +22,22 @@ final class Feed {
     /** A batch is passed on at this size, so that the worker does not wait for a large one. */
     private static final int BATCH_BYTES = 256 << 10;
 
+    /** The time between two measurements of the slot while the reader does something else. */
+    private static final Duration MEASURE_INTERVAL = Duration.ofSeconds(1);
+
+    /** The age from which a measurement no longer counts. */
+    static final Duration STALE = Duration.ofSeconds(10);
+
+    /** A way to wait on the background thread. */
+    interface Waiter {
+        /** Returns true when the condition holds, and false if the reader must not wait any longer. */
+        boolean until(BooleanSupplier condition) throws SQLException, InterruptedException;
+    }
+
     final ReadAhead.Queue<List<Step>> queue;
+
+    /** The most output that a {@linkplain BucketPasses pass} should cause between two snapshots. */
+    final long portionBytes;
 
     /** The requests for a new {@link #endLsn}. */
     final RefreshRequests refreshes = new RefreshRequests();
@@ -28,11 +45,14 @@ final class Feed {
     /** The position of the last committed snapshot, up to which the slot may advance. */
     volatile Position committed = Position.START;
 
-    /** Whether a reload waits for a snapshot of the job. */
+    /** Whether a reload or a replay waits for a snapshot of the job. */
     volatile boolean awaitsSnapshot;
 
     /** Where the server's log ended when it was last asked, or 0 if that is not known. */
     volatile long endLsn;
+
+    /** When the slot was last measured, by {@link System#nanoTime}. */
+    private volatile long measuredNanos = System.nanoTime();
 
     volatile ReadStatus status = ReadStatus.BEHIND;
     volatile List<Problem> tableWarnings = List.of();
@@ -66,8 +86,9 @@ final class Feed {
     /** Whether there may be outputs after the last boundary. An earlier reader may have left some. */
     private boolean hasOpenOutputs = true;
 
-    Feed(ReadAhead.Queue<List<Step>> queue, Position position, boolean hasBoundaries) {
-        this.queue = queue;
+    Feed(ReadAhead readAhead, Runnable onRoom, Position position, boolean hasBoundaries) {
+        this.queue = readAhead.newQueue(onRoom);
+        this.portionBytes = readAhead.limitBytes();
         this.position = position;
         this.hasBoundaries = hasBoundaries;
         this.isResumed = !position.isStart();
@@ -85,6 +106,29 @@ final class Feed {
         endLsn = range.end();
         confirmedLsn = range.confirmed();
         slotWarning = range.warning(slot.capture().slot());
+        measuredNanos = System.nanoTime();
+    }
+
+    void measureIfDue(Slot slot) throws SQLException {
+        if (System.nanoTime() - measuredNanos >= MEASURE_INTERVAL.toNanos()) {
+            measure(slot);
+        }
+    }
+
+    /** Returns whether {@link #status} and {@link #endLsn} are too old to be believed, because a request is overdue. */
+    boolean isStale() {
+        return creatingSinceNanos.isEmpty() && System.nanoTime() - measuredNanos > STALE.toNanos();
+    }
+
+    /** Waits until the job has committed the current position, which no earlier step may have. Returns false if the waiter gives up. */
+    boolean awaitSnapshot(Waiter waiter) throws SQLException, InterruptedException {
+        flush();
+        awaitsSnapshot = true;
+        try {
+            return waiter.until(() -> committed.equals(position));
+        } finally {
+            awaitsSnapshot = false;
+        }
     }
 
     /** Returns how far the slot may advance, or 0 if the last snapshot is from another timeline or an earlier slot. */

@@ -34,6 +34,12 @@ final class InitialLoad {
         SELECT EXISTS (SELECT FROM pg_locks WHERE NOT granted AND locktype = 'relation'
                                                   AND ?::int = ANY (pg_blocking_pids(pid)))""";
 
+    private static final String MARK = "SELECT pg_logical_emit_message(true, 'gyre', '') - '0/0', pg_current_xact_id()";
+
+    private static final String AFTER_MARK = """
+        SELECT pg_current_wal_insert_lsn() - '0/0',
+               ceil(extract(epoch FROM clock_timestamp() - '2000-01-01 00:00Z'::timestamptz) * 1000000)::int8""";
+
     private final Capture capture;
     private final Catalog catalog;
     private final Connection control;
@@ -53,7 +59,8 @@ final class InitialLoad {
         if (isSlotOlder && feed.position().tables().stream().noneMatch(Progress::hasBegun)) {
             // The slot may be older than the publication, and the server cannot decode what was written before that.
             awaitOpenTransactions(self);
-            feed.moveTo(feed.position().advancedTo(flushLog(self)));
+            long end = flushLog(self);
+            feed.moveTo(feed.position().skippingTo(end));
         }
         if (!feed.position().tables().stream().allMatch(Progress::hasBegun)) {
             awaitOpenTransactions(self);
@@ -84,23 +91,27 @@ final class InitialLoad {
         var snapshot = Visibility.of(connection);
         long horizon = flushLog(self);
 
-        var from = feed.position().tables().get(index);
-        if (from.hasEarlierLoad()
-                && !(deleteMissing(connection, index, horizon, pid, self) && awaitSnapshot(pid, self))) {
+        Feed.Waiter waiter = condition -> await(condition, pid, self);
+        // No earlier step has the position after the deletions, because that needs the horizon of this part.
+        if (feed.position().tables().get(index).hasEarlierLoad()
+                && !(deleteMissing(connection, index, horizon, waiter) && feed.awaitSnapshot(waiter))) {
             return;
         }
+        var current = feed.position().tables().get(index);
+        var from = current.parts().isEmpty() ? current.countingAnew() : current;
         var names =
                 table.neededColumns().stream().map(CapturedTable.Column::name).toList();
         var binder = new RowBinder(capture, table, Schema.Former.NONE, catalog.sender(index), names);
         var rows = copy(connection, table, table.neededColumns(), from.parts());
-        while (await(feed::hasRoom, pid, self)) {
+        while (waiter.until(feed::hasRoom)) {
             var line = rows.readFromCopy();
             if (line == null) {
-                var complete = from.with(new Progress.Part(snapshot, List.of()), horizon);
+                var complete = from.counting(Volume::atEndOfLoad).with(new Progress.Part(snapshot, List.of()), horizon);
                 feed.moveTo(feed.position().with(index, complete, horizon));
                 return;
             }
             var row = CopyText.values(line, names.size());
+            from = from.counting(volume -> volume.afterLoading(line.length));
             var progress = from.with(new Progress.Part(snapshot, binder.key(row)), horizon);
             feed.add(
                     feed.position().with(index, progress, horizon),
@@ -110,7 +121,7 @@ final class InitialLoad {
     }
 
     /** Deletes the kept rows that are neither loaded nor in the rest of the table. Returns false if the load must stop. */
-    private boolean deleteMissing(Connection connection, int index, long horizon, String pid, BackgroundThread self)
+    private boolean deleteMissing(Connection connection, int index, long horizon, Feed.Waiter waiter)
             throws SQLException, InterruptedException {
         var table = catalog.table(index);
         var sender = catalog.sender(index).orElseThrow();
@@ -118,14 +129,12 @@ final class InitialLoad {
         var columns = table.key().columns();
         feed.add(feed.position(), 0, step -> sender.toAll(RowEvent.Kind.UNMARK, step));
         var keys = copy(connection, table, columns, progress.parts());
-        while (await(feed::hasRoom, pid, self)) {
+        while (waiter.until(feed::hasRoom)) {
             var line = keys.readFromCopy();
             if (line == null) {
-                feed.add(
-                        feed.position().with(index, progress, horizon),
-                        0,
-                        step -> sender.toAll(RowEvent.Kind.SWEEP, step));
-                return true;
+                // A sweep that was interrupted begins again, because its marks were those of another snapshot.
+                var start = new Progress.Pass(RowEvent.Kind.SWEEP, "", 0);
+                return new BucketPasses(catalog, control, feed, waiter).run(index, start, horizon, swept -> swept);
             }
             var key = new ArrayList<String>(columns.size());
             for (var text : CopyText.values(line, columns.size())) {
@@ -134,20 +143,6 @@ final class InitialLoad {
             feed.add(feed.position(), line.length, step -> sender.toRow(RowEvent.Kind.MARK, key, List.of(), step));
         }
         return false;
-    }
-
-    /**
-     * Waits until the job has committed the current position, which no earlier step has, because it needs the horizon of this
-     * part. Returns false if the load must stop.
-     */
-    private boolean awaitSnapshot(String pid, BackgroundThread self) throws SQLException, InterruptedException {
-        feed.flush();
-        feed.awaitsSnapshot = true;
-        try {
-            return await(() -> feed.committed.equals(feed.position()), pid, self);
-        } finally {
-            feed.awaitsSnapshot = false;
-        }
     }
 
     /**
@@ -166,11 +161,22 @@ final class InitialLoad {
         feed.loadWarning = Optional.empty();
     }
 
-    /** Makes all commits so far durable, so that no crash takes back a loaded row, and returns a position after them. */
+    /** Makes all commits so far durable, so that no crash takes back a loaded row, and returns a position after them. The transaction that does this becomes the anchor, if the log can show it. */
     private long flushLog(BackgroundThread self) throws SQLException, InterruptedException {
         Sql.run(control, "SET synchronous_commit = local");
         try {
-            return Sql.number(control, "SELECT pg_logical_emit_message(true, 'gyre', '') - '0/0'");
+            var mark = Sql.rows(control, MARK).getFirst();
+            long lsn = Long.parseLong(mark.get(0));
+            if (new Slot(control, capture).canSendMessages()) {
+                var after = Sql.rows(control, AFTER_MARK).getFirst();
+                var anchor = new Anchor(
+                        lsn,
+                        Long.parseLong(after.get(0)),
+                        (int) Long.parseLong(mark.get(1)),
+                        Long.parseLong(after.get(1)));
+                feed.moveTo(feed.position().anchoredAt(anchor));
+            }
+            return lsn;
         } catch (SQLException e) {
             if (!Sql.INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
                 throw e;

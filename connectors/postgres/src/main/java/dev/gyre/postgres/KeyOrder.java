@@ -17,7 +17,7 @@ record KeyOrder(List<CapturedTable.Column> columns) {
         SELECT set_config('search_path', concat_ws(', ', nullif(current_setting('search_path'), ''),
                                                    string_agg(opcnamespace::regnamespace::text, ', ')), true)
         FROM pg_index JOIN pg_opclass o ON o.oid = ANY (indclass)
-        WHERE indrelid = ?::oid AND indisprimary AND opcnamespace <> 'pg_catalog'::regnamespace""";
+        WHERE indrelid = ?::oid AND indisunique AND opcnamespace <> 'pg_catalog'::regnamespace""";
 
     /** Returns the columns as a list in SQL. */
     String list() {

@@ -83,6 +83,7 @@ final class LogDecoder {
                 isInTransaction = true;
                 transaction = begin.transaction();
                 hasTransaction = true;
+                feed.moveTo(feed.position().anchoredAt(Anchor.of(begin)));
                 var commit =
                         new ChangeEvent.Commit(Integer.toUnsignedLong(transaction), begin.commitLsn(), begin.time());
                 tables.forEach(table -> table.begin(commit));

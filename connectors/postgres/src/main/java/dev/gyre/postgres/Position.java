@@ -15,8 +15,9 @@ import java.util.regex.Pattern;
  * @param lsn the position in the log before which all commits have been read
  * @param needed the position up to which the output depends on the log, or 0 at the start. A failover may lose the rest
  * @param tables in the order of the program that has last connected
+ * @param anchor the proof of the log, if there is one yet
  */
-record Position(History history, long lsn, long needed, List<Progress> tables) {
+record Position(History history, long lsn, long needed, List<Progress> tables, Optional<Anchor> anchor) {
     static final Position START = new Position(new History("", 0, 0), 0, 0, List.of());
 
     private static final String FORMAT = "postgres 2";
@@ -32,6 +33,10 @@ record Position(History history, long lsn, long needed, List<Progress> tables) {
     private static final String FIRST_FORMAT = "postgres 1";
     private static final Pattern FIRST_ORIGIN =
             Pattern.compile("server (\\S+), table (\\d+), key \\[(.+)], publication (\\d+)");
+
+    Position(History history, long lsn, long needed, List<Progress> tables) {
+        this(history, lsn, needed, tables, Optional.empty());
+    }
 
     boolean isStart() {
         return needed == 0;
@@ -53,14 +58,21 @@ record Position(History history, long lsn, long needed, List<Progress> tables) {
     }
 
     Position with(List<Progress> others) {
-        return new Position(history, lsn, needed, others);
+        return new Position(history, lsn, needed, others, anchor);
+    }
+
+    /** Returns this position with another anchor, unless its own is later. */
+    Position anchoredAt(Anchor other) {
+        return anchor.isPresent() && anchor.get().first() > other.first()
+                ? this
+                : new Position(history, lsn, needed, tables, Optional.of(other));
     }
 
     /** Returns this position with the progress of one table, whose output depends on the log before {@code upTo}. */
     Position with(int table, Progress progress, long upTo) {
         var all = new ArrayList<>(tables);
         all.set(table, progress);
-        return new Position(history, lsn, Math.max(needed, upTo), all);
+        return new Position(history, lsn, Math.max(needed, upTo), all, anchor);
     }
 
     /** Returns this position after the next transaction, whose commit ends at {@code end}. */
@@ -77,7 +89,13 @@ record Position(History history, long lsn, long needed, List<Progress> tables) {
         }
         var all = new ArrayList<>(tables);
         all.replaceAll(table -> table.advancedTo(later));
-        return new Position(history, later, needed, all);
+        return new Position(history, later, needed, all, anchor);
+    }
+
+    /** Returns a later position, although the log before it has not been read. An earlier anchor would claim that it has. */
+    Position skippingTo(long later) {
+        return new Position(history, lsn, needed, tables, anchor.filter(known -> known.first() >= later))
+                .advancedTo(later);
     }
 
     /** Returns this position on a server with the given {@linkplain History#lineage lineage}, unless that lacks what was emitted. */
@@ -85,7 +103,12 @@ record Position(History history, long lsn, long needed, List<Progress> tables) {
         long shared = history.sharedWith(lineage);
         return shared < needed
                 ? Optional.empty()
-                : Optional.of(new Position(lineage.getLast(), Math.min(lsn, shared), needed, tables));
+                : Optional.of(new Position(
+                        lineage.getLast(),
+                        Math.min(lsn, shared),
+                        needed,
+                        tables,
+                        anchor.filter(known -> known.last() < shared)));
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.gyre.postgres;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * How far a source has read one table.
@@ -23,8 +24,10 @@ record Progress(Schema schema, long skip, List<Part> parts, long horizon, Option
      * @param id their name in the state, which stays when the table is renamed or created again
      * @param load the number of the current load, from 0
      * @param replay the last version for which they were replayed, or {@link #REPLAY_DUE}
+     * @param volume empty if release 0.4.0 has loaded them
+     * @param pass the sweep or the replay in progress
      */
-    record Kept(String id, long load, String replay) {
+    record Kept(String id, long load, String replay, Optional<Volume> volume, Optional<Pass> pass) {
         /** Makes the rows be replayed after the load, whatever version the program has. */
         static final String REPLAY_DUE = "\0";
 
@@ -35,6 +38,13 @@ record Progress(Schema schema, long skip, List<Part> parts, long horizon, Option
     }
 
     /**
+     * The place of an event that goes to all buckets; see {@link BucketPasses}.
+     *
+     * @param version that of a replay
+     */
+    record Pass(RowEvent.Kind kind, String version, int nextBucket) {}
+
+    /**
      * The rows that were loaded in one snapshot: those after the previous part's.
      *
      * @param lastKey the key of its last row, or empty if it extends to the end of the table
@@ -42,17 +52,51 @@ record Progress(Schema schema, long skip, List<Part> parts, long horizon, Option
     record Part(Visibility snapshot, List<String> lastKey) {}
 
     static Progress unread(Schema schema, Selection table) {
-        var kept = new Kept(schema.name() + "@" + schema.identity().oid(), 0, table.replay());
+        var kept = new Kept(
+                schema.name() + "@" + schema.identity().oid(),
+                0,
+                table.replay(),
+                Optional.of(Volume.EMPTY),
+                Optional.empty());
         return new Progress(schema, 0, List.of(), 0, table.isReconciled() ? Optional.of(kept) : Optional.empty());
     }
 
     /** Returns the progress at the beginning of another load. */
     Progress reloading() {
-        return new Progress(schema, 0, List.of(), 0, kept.map(rows -> new Kept(rows.id, rows.load + 1, rows.replay)));
+        return new Progress(
+                schema,
+                0,
+                List.of(),
+                0,
+                kept.map(rows -> new Kept(
+                        rows.id,
+                        rows.load + 1,
+                        rows.replay,
+                        rows.volume.map(Volume::atStartOfLoad),
+                        Optional.empty())));
     }
 
     Progress replayed(String version) {
-        return new Progress(schema, skip, parts, horizon, kept.map(rows -> new Kept(rows.id, rows.load, version)));
+        return withKept(rows -> new Kept(rows.id, rows.load, version, rows.volume, rows.pass));
+    }
+
+    Progress with(Optional<Pass> pass) {
+        return withKept(rows -> new Kept(rows.id, rows.load, rows.replay, rows.volume, pass));
+    }
+
+    /** Returns this progress with an updated estimate of the kept rows, if it has one. */
+    Progress counting(UnaryOperator<Volume> update) {
+        return withKept(rows -> new Kept(rows.id, rows.load, rows.replay, rows.volume.map(update), rows.pass));
+    }
+
+    /** Returns this progress with an estimate that the load, which is about to emit its first row, will fill in. */
+    Progress countingAnew() {
+        return withKept(rows ->
+                new Kept(rows.id, rows.load, rows.replay, rows.volume.or(() -> Optional.of(Volume.EMPTY)), rows.pass));
+    }
+
+    private Progress withKept(UnaryOperator<Kept> update) {
+        return kept.isEmpty() ? this : new Progress(schema, skip, parts, horizon, kept.map(update));
     }
 
     boolean hasEarlierLoad() {

@@ -17,7 +17,8 @@ import java.util.stream.Collectors;
  * pub_contains_invalid_column} in the server's source). The server checks none of this when the publication or the table is
  * defined, so the source does.
  *
- * <p>Some columns of the catalog are read as JSON, because older servers do not have them.
+ * <p>The queries avoid the view {@code pg_publication_tables}, which from version 16 on locks every published table, and so waits
+ * for a migration of any of them. Some columns of the catalog are read as JSON, because older servers do not have them.
  */
 record Publication(Connection control, Capture capture) {
     /** The first version of the server that requires generated columns to be published. */
@@ -29,27 +30,41 @@ record Publication(Connection control, Capture capture) {
         pubinsert AND pubupdate AND pubdelete AND pubtruncate
             AND to_jsonb(r) ->> 'prqual' IS NULL AND to_jsonb(r) ->> 'prattrs' IS NULL""";
 
+    /** The first version of the server that can publish schemas, and the catalog of those, which is replaced for older ones. */
+    private static final int SCHEMAS_VERSION = 15;
+
+    private static final String SCHEMAS = "pg_publication_namespace";
+
+    /** Whether the publication {@code p} names a table {@code a}, or its schema, or all tables. */
+    private static final String COVERS = """
+        (puballtables OR EXISTS (SELECT FROM pg_publication_rel WHERE prpubid = p.oid AND prrelid = a.oid)
+         OR EXISTS (SELECT FROM pg_publication_namespace s WHERE pnpubid = p.oid AND pnnspid = a.relnamespace))""";
+
+    /** The table {@code c} and those of which it is a partition, as {@code a}, if {@code p} covers them. */
+    private static final String COVERED =
+            "SELECT FROM pg_class a WHERE a.oid = ANY (c.oid || ARRAY(SELECT relid::oid FROM pg_partition_ancestors(c.oid))) AND "
+                    + COVERS;
+
     /** The publications {@code p} that include a table {@code c} of {@link CapturedTable#TREE}, with the entries {@code r} that name it. */
     private static final String OF_TABLES = """
-         FROM tree JOIN pg_class c ON c.oid = member JOIN pg_namespace n ON n.oid = c.relnamespace
-         JOIN pg_publication_tables t ON t.schemaname = n.nspname AND t.tablename = c.relname
-         JOIN pg_publication p ON p.pubname = t.pubname
+         FROM tree JOIN pg_class c ON c.oid = member AND relkind = 'r' JOIN pg_publication p ON EXISTS (%s)
          LEFT JOIN pg_publication_rel r ON r.prpubid = p.oid AND r.prrelid IN (root, member)
-        """;
+        """.formatted(COVERED);
 
     /** Changes must be published under their partitions. Under the root, truncations and missing old values would not show. */
     private static final String ENTRY = """
         SELECT coalesce(r.oid, p.oid), r.oid IS NOT NULL
-        FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace CROSS JOIN pg_publication p
+        FROM pg_class c CROSS JOIN pg_publication p
         LEFT JOIN pg_publication_rel r ON r.prpubid = p.oid AND r.prrelid = c.oid
         WHERE c.oid = ?::oid AND pubname = ?
         AND CASE relkind WHEN 'p' THEN r.oid IS NOT NULL AND NOT pubviaroot
-            ELSE (nspname, relname) IN (SELECT schemaname, tablename FROM pg_publication_tables WHERE pubname = p.pubname) END
+            ELSE EXISTS (%s) AND NOT (pubviaroot AND EXISTS (%<s AND a.oid <> c.oid)) END
         AND
-        """ + IS_UNFILTERED;
+        """.formatted(COVERED) + IS_UNFILTERED;
 
     private static final String STATE = CapturedTable.TREE + "SELECT " + IS_UNFILTERED + """
-             AND r.oid IS NOT NULL AND (SELECT count(*) FROM pg_publication_tables WHERE pubname = ?) = count(*) OVER (),
+             AND r.oid IS NOT NULL AND NOT EXISTS (SELECT FROM pg_publication_namespace s WHERE pnpubid = p.oid)
+             AND NOT EXISTS (SELECT FROM pg_publication_rel WHERE prpubid = p.oid AND prrelid NOT IN (SELECT member FROM tree)),
         pg_has_role(pubowner, 'USAGE'),
         to_jsonb(p) ->> 'pubgencols' = 'n',
         relreplident = 'f' AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND attgenerated = 's'),
@@ -62,7 +77,7 @@ record Publication(Connection control, Capture capture) {
                    FROM pg_attribute WHERE attrelid = c.oid AND attgenerated = 'v') END,
         root::regclass
         """ + OF_TABLES
-            + "WHERE p.pubname = ? AND (pubupdate OR pubdelete) AND relkind = 'r'";
+            + "WHERE p.pubname = ? AND (pubupdate OR pubdelete)";
 
     private static final String PARTIAL = CapturedTable.TREE + "SELECT DISTINCT p.pubname" + OF_TABLES + """
         WHERE (pubupdate OR pubdelete)
@@ -128,7 +143,7 @@ record Publication(Connection control, Capture capture) {
      */
     void keepTablesWritable() throws SQLException {
         var failures = new LinkedHashMap<String, PermanentFailure>();
-        for (var row : Sql.rows(control, STATE, capture.names(), capture.slot(), capture.slot())) {
+        for (var row : rows(control, STATE, capture.names(), capture.slot())) {
             var table = row.get(5);
             if (!failures.containsKey(table)) {
                 keepWritable(table, row).ifPresent(failure -> failures.put(table, failure));
@@ -180,7 +195,7 @@ record Publication(Connection control, Capture capture) {
 
     /** Returns the names of all publications under which {@code REPLICA IDENTITY FULL} would prevent updates of a table. */
     static List<String> omittingColumnsOf(Connection control, String table) throws SQLException {
-        return Sql.rows(control, PARTIAL, Sql.array(List.of(table))).stream()
+        return rows(control, PARTIAL, Sql.array(List.of(table))).stream()
                 .map(List::getFirst)
                 .toList();
     }
@@ -188,12 +203,18 @@ record Publication(Connection control, Capture capture) {
     /** Returns whether another publication includes the table. */
     boolean shares(CapturedTable table) throws SQLException {
         var query = CapturedTable.TREE + "SELECT" + OF_TABLES + "WHERE p.pubname <> ?";
-        return !Sql.rows(control, query, Sql.array(List.of(table.name())), capture.slot())
+        return !rows(control, query, Sql.array(List.of(table.name())), capture.slot())
                 .isEmpty();
     }
 
+    private static List<List<String>> rows(Connection control, String query, String... parameters) throws SQLException {
+        boolean hasSchemas = control.getMetaData().getDatabaseMajorVersion() >= SCHEMAS_VERSION;
+        var none = "(SELECT 0::oid AS pnpubid, 0::oid AS pnnspid)";
+        return Sql.rows(control, hasSchemas ? query : query.replace(SCHEMAS, none), parameters);
+    }
+
     private Optional<Entry> find(CapturedTable table) throws SQLException {
-        return Sql.rows(control, ENTRY, String.valueOf(table.oid()), capture.slot()).stream()
+        return rows(control, ENTRY, String.valueOf(table.oid()), capture.slot()).stream()
                 .map(row -> new Entry(Long.parseLong(row.get(0)), Sql.isTrue(row.get(1))))
                 .findFirst();
     }

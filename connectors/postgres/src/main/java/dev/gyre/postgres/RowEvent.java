@@ -22,7 +22,7 @@ record RowEvent(
         List<String> key,
         List<@Nullable String> values) {
     /** Stored state depends on this. A bucket is processed in one step, and has 12,000 rows of a table with a hundred million. */
-    private static final int BUCKETS = 8192;
+    static final int BUCKETS = 8192;
 
     enum Kind {
         PUT,
@@ -65,8 +65,13 @@ record RowEvent(
         }
 
         void toAll(Kind kind, Step step) {
+            toBuckets(kind, 0, BUCKETS, step);
+        }
+
+        void toBuckets(Kind kind, int from, int to, Step step) {
             step.emitLazily(
-                    BUCKETS, i -> new RowEvent(kind, bucket(i), table, kept.load(), layout, List.of(), List.of()));
+                    to - from,
+                    i -> new RowEvent(kind, bucket(from + i), table, kept.load(), layout, List.of(), List.of()));
         }
 
         private String bucket(int number) {

@@ -21,6 +21,9 @@ record Slot(Connection control, Capture capture) {
     /** The first version of the server whose standbys can keep a copy of a slot. */
     private static final int FAILOVER_VERSION = 17;
 
+    /** The first version of the server that can send the messages of transactions. */
+    private static final int MESSAGES_VERSION = 14;
+
     /** The amount of log from which a slot is reported. */
     private static final long MUCH_LOG_BYTES = 1L << 30;
 
@@ -73,7 +76,11 @@ record Slot(Connection control, Capture capture) {
     /** Creates the slot. This waits for the open transactions that have written. */
     void create() throws SQLException {
         var options = control.getMetaData().getDatabaseMajorVersion() >= FAILOVER_VERSION ? ", failover => true" : "";
-        Sql.value(control, "SELECT pg_create_logical_replication_slot(?, 'pgoutput'" + options + ")", capture.slot());
+        var withoutTimeout = " FROM set_config('lock_timeout', '0', true)";
+        Sql.value(
+                control,
+                "SELECT pg_create_logical_replication_slot(?, 'pgoutput'" + options + ")" + withoutTimeout,
+                capture.slot());
     }
 
     /** Drops the slot if it exists. */
@@ -176,8 +183,12 @@ record Slot(Connection control, Capture capture) {
         return range;
     }
 
+    boolean canSendMessages() throws SQLException {
+        return control.getMetaData().getDatabaseMajorVersion() >= MESSAGES_VERSION;
+    }
+
     /** Opens a stream of the transactions that commit from {@code lsn} on. A {@link SlotAdvancer} confirms positions. */
-    PGReplicationStream stream(Connection replication, long lsn) throws SQLException {
+    PGReplicationStream stream(Connection replication, long lsn, boolean withMessages) throws SQLException {
         var builder = replication
                 .unwrap(PGConnection.class)
                 .getReplicationAPI()
@@ -188,6 +199,6 @@ record Slot(Connection control, Capture capture) {
                 .withSlotOption("proto_version", 1)
                 .withSlotOption("publication_names", capture.slot())
                 .withAutomaticFlush(false);
-        return (capture.hasTruncations() ? builder.withSlotOption("messages", true) : builder).start();
+        return (withMessages ? builder.withSlotOption("messages", true) : builder).start();
     }
 }

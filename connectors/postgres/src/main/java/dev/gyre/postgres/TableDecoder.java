@@ -133,7 +133,10 @@ final class TableDecoder {
         var after = newKey == null || (keepsKey ? before == null : isLoaded(newKey)) ? null : row.after();
 
         var current = Objects.requireNonNull(commit);
-        feed.add(feed.position().with(index, progress().skipping(changes), current.position() + 1), bytes, step -> {
+        var progress = progress()
+                .skipping(changes)
+                .counting(volume -> volume.afterChange(before != null, after != null, bytes));
+        feed.add(feed.position().with(index, progress, current.position() + 1), bytes, step -> {
             step.setCommit(current);
             if (keepsKey) {
                 rows.convert(before, after, progress().schema().inexact(), step);

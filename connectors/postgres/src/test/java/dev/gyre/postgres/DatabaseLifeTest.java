@@ -13,6 +13,7 @@ import dev.gyre.testsupport.Program;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
- * Draws transactions, migrations, restarts, rescales and failovers. A copy and a join must equal the same SQL on the original. A
+ * Draws settings, schemas, transactions, migrations, restarts, rescales, failovers and restored disks. A copy and a join must equal the same SQL on the original. A
  * mirror of whole transactions must too, and each of its commits must leave a state that the original has had, in their order.
  */
 @Slow
@@ -37,13 +38,44 @@ class DatabaseLifeTest {
 
     record Delivery(int id, String city) {}
 
+    record Note(BigDecimal id, int number, Status status, String body) {}
+
+    enum Status {
+        OPEN,
+        PAID
+    }
+
     private static final int STEPS = 10;
+
+    /** The schema that the copy gets from {@code pg_dump}. */
+    private static final String NOTES = """
+        CREATE SCHEMA docs;
+        CREATE TYPE docs.status AS ENUM ('open', 'paid');
+        CREATE TABLE docs.notes (id NUMERIC PRIMARY KEY, number SERIAL, status docs.status DEFAULT 'open', body TEXT)""";
+
+    private static final List<String> FEATURES_OF_NOTES = List.of(
+            "ALTER TABLE docs.notes DROP number, ADD number INT GENERATED ALWAYS AS IDENTITY",
+            "ALTER TABLE docs.notes ADD UNIQUE (number) DEFERRABLE",
+            """
+            CREATE FUNCTION docs.stamp() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.body = NEW.body || '!'; RETURN NEW; END $$;
+            CREATE TRIGGER stamp BEFORE INSERT OR UPDATE ON docs.notes FOR EACH ROW EXECUTE FUNCTION docs.stamp()""");
+
+    /** Settings of a database, which sessions of the original and of the copy may have. */
+    private static final List<String> SETTINGS = List.of(
+            "default_transaction_isolation = 'repeatable read'",
+            "idle_in_transaction_session_timeout = '5s'",
+            "logical_decoding_work_mem = '64kB'",
+            "standard_conforming_strings = off",
+            "search_path = public, docs",
+            "extra_float_digits = -3");
+
     private static final String FILL =
             "INSERT INTO orders (id, buyer, cents) SELECT id, id % 20, id FROM generate_series(1, 600) id ON CONFLICT DO NOTHING";
 
     private static final String STATE = """
         SELECT md5(concat((SELECT string_agg(concat_ws(' ', id, buyer, cents), ',' ORDER BY id) FROM %sorders), ';',
-                          (SELECT string_agg(concat_ws(' ', id, city, seat), ',' ORDER BY id) FROM %<susers)))""";
+                          (SELECT string_agg(concat_ws(' ', id, city, seat), ',' ORDER BY id) FROM %<susers), ';',
+                          (SELECT string_agg(concat_ws(' ', id::int, number, status, md5(body)), ',' ORDER BY id) FROM docs.notes)))""";
 
     /** The tables of the mirror. Each of its transactions moves a mark, and so records its final state. */
     private static final String MIRROR = """
@@ -55,7 +87,8 @@ class DatabaseLifeTest {
         CREATE FUNCTION record_state() RETURNS trigger LANGUAGE plpgsql
             AS $$ BEGIN INSERT INTO states (state) %s; RETURN NULL; END $$;
         CREATE CONSTRAINT TRIGGER at_commit AFTER INSERT OR UPDATE ON whole.gyre_commits INITIALLY DEFERRED
-            FOR EACH ROW EXECUTE FUNCTION record_state()""".formatted(STATE.formatted("whole."));
+            FOR EACH ROW EXECUTE FUNCTION record_state();
+        ALTER TABLE whole.gyre_commits ENABLE ALWAYS TRIGGER at_commit""".formatted(STATE.formatted("whole."));
 
     private static final List<String> MIGRATIONS = List.of(
             "ALTER TABLE orders ALTER cents TYPE BIGINT USING cents + 1",
@@ -66,6 +99,8 @@ class DatabaseLifeTest {
             "TRUNCATE early",
             "UPDATE users SET city = city || '!'; DROP TABLE late; CREATE TABLE late PARTITION OF orders DEFAULT",
             "ALTER TABLE early REPLICA IDENTITY FULL",
+            "ALTER TABLE docs.notes ALTER id TYPE NUMERIC(10, 2)", // the key keeps its value, but not its text
+            "ALTER TABLE docs.notes ALTER id TYPE INT",
             "VACUUM FULL users");
 
     @Test
@@ -100,11 +135,19 @@ class DatabaseLifeTest {
                                 .column("city", User::city)
                                 .column("seat", User::seat)
                                 .schema("whole"))
+                .and(
+                        Note.class,
+                        JdbcSink.upserts(warehouse, "notes", "id", Note::id)
+                                .column("number", Note::number)
+                                .column("status", Note::status)
+                                .column("body", Note::body)
+                                .schema("docs"))
                 .bufferBytes(8_000); // less than most transactions
         var second = PostgresSource.changes(original.url(), "orders", Order.class, original.name() + "_whole")
-                .and("users", User.class);
+                .and("users", User.class)
+                .and("docs.notes", Note.class);
         return Job.named("shop", flow -> {
-            flow.types(Order.class, User.class, Delivery.class);
+            flow.types(Order.class, User.class, Delivery.class, Note.class, Status.class);
             whole.write("whole", second.reconciled().transactions(flow, "transactions"));
             var changes = shop.reconciled().addTo(flow, "shop");
             var orders = PostgresSource.select(changes, Order.class)
@@ -129,10 +172,21 @@ class DatabaseLifeTest {
                 CREATE TABLE early PARTITION OF orders FOR VALUES FROM (0) TO (300);
                 CREATE TABLE late PARTITION OF orders DEFAULT;
                 CREATE TABLE users (id INT PRIMARY KEY, city TEXT, seat INT);
-                INSERT INTO users SELECT id, id, id FROM generate_series(0, 19) id""", FILL);
+                INSERT INTO users SELECT id, id, id FROM generate_series(0, 19) id""", FILL, NOTES);
+            FEATURES_OF_NOTES.stream().filter(feature -> random.nextBoolean()).forEach(original::run);
+            original.run(notes(0, random.nextBoolean() ? 100 : 3));
+            var dump = original.dumpSchema("docs");
+            copy.run(random.nextBoolean() ? dump : dump.replace("PRIMARY KEY (id)", "PRIMARY KEY (id) DEFERRABLE"));
             copy.run(
                     "CREATE TABLE orders (id INT PRIMARY KEY, cents BIGINT); CREATE TABLE deliveries (id INT PRIMARY KEY, city TEXT)",
                     MIRROR);
+            for (var database : List.of(original, copy)) {
+                SETTINGS.stream().filter(setting -> random.nextBoolean()).forEach(database::set);
+            }
+            if (random.nextBoolean()) {
+                original.set("synchronous_commit = local");
+                original.setSynchronousStandbys("*");
+            }
             var history = new ArrayList<>(List.of(state(copy, "whole."), state(original, "")));
             var settings = JobSettings.workers(2)
                     .withMaxWorkers(3)
@@ -157,10 +211,20 @@ class DatabaseLifeTest {
                     if (random.nextBoolean()) {
                         awaitEqual(running, original, copy);
                     }
-                    if (standby != null) {
+                    if (standby != null && random.nextBoolean()) {
                         standby.replacePrimary();
                         standby.promote();
                         history.add(state(original, ""));
+                    } else if (standby != null) {
+                        running.close();
+                        long end = original.end();
+                        standby.restoreDisk();
+                        history.add(state(original, ""));
+                        run(original, history, transaction(random));
+                        while (original.end() < end) { // so that the length of the log does not give it away
+                            original.run("SELECT pg_switch_wal()");
+                        }
+                        running = LocalJob.start(job(original, copy), settings);
                     }
                 }
                 run(original, history, FILL);
@@ -168,8 +232,16 @@ class DatabaseLifeTest {
                 assertFollows(copy, history);
             } finally {
                 running.close();
+                original.setSynchronousStandbys("");
             }
         }
+    }
+
+    /** Returns a statement that writes rows of 100 kB. */
+    private static String notes(int from, int count) {
+        return "INSERT INTO docs.notes (id, body) SELECT n, repeat(md5(n::text), 3200) FROM generate_series(%d, %d) n"
+                        .formatted(from, from + count - 1)
+                + " ON CONFLICT (id) DO UPDATE SET status = 'paid'";
     }
 
     private static String state(TestDatabase database, String schema) {
@@ -202,8 +274,12 @@ class DatabaseLifeTest {
 
     private static String transaction(Random random) {
         int n = random.nextInt(20);
-        return switch (random.nextInt(6)) {
+        return switch (random.nextInt(8)) {
             case 0 -> FILL;
+            case 6 -> notes(n, 1 + random.nextInt(30));
+            case 7 ->
+                "DELETE FROM docs.notes WHERE id % 20 = " + n + "; UPDATE docs.notes SET number = DEFAULT WHERE id < "
+                        + n;
             case 1 -> "DELETE FROM orders WHERE id % 20 = " + n + "; DELETE FROM users WHERE id = " + (19 - n);
             case 2 ->
                 "INSERT INTO users (id, city, seat) SELECT " + n

@@ -36,7 +36,11 @@ class PositionTest {
             "relations":[{"oid":8,"file":8,"toast":0,"attachment":0}],\
             "former":{"aliases":[{"column":1,"name":"n"}],"partitions":[3],"until":150},"inexact":false},\
             "skip":0,"parts":[{"snapshot":{"next":9,"running":[7]},"lastKey":["k"]}],"horizon":200,\
-            "kept":{"id":"public.t@8","load":1,"replay":"2"}}]}""");
+            "kept":{"id":"public.t@8","load":1,"replay":"2",\
+            "volume":{"rows":3,"bytes":400,"loadedRows":1,"loadedBytes":120},"pass":{"kind":"SWEEP","version":"","nextBucket":64}}}],\
+            "anchor":{"first":200,"last":240,"transaction":8,"micros":5}}""");
+        var released = stored.get(1).replaceFirst(",\"volume.*", "}}]}");
+        assertThat(Position.parse(List.of(stored.get(0), released)).anchor()).isEmpty();
 
         assertThat(Position.parse(stored).stored(0)).isEqualTo(stored);
 

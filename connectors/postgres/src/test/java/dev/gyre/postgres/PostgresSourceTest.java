@@ -56,6 +56,24 @@ class PostgresSourceTest {
         return reading;
     }
 
+    @Test
+    void uniqueIndexOnRequiredColumnsServesAsTheKey() {
+        database.createTable("note TEXT, name TEXT NOT NULL, id INT NOT NULL");
+        database.run("CREATE UNIQUE INDEX ON t (note); CREATE UNIQUE INDEX ON t (id) WHERE id > 5");
+        assertThatThrownBy(() -> database.source(Item.class).checkInputAtStart())
+                .hasMessageContaining("or a unique index");
+
+        database.run(
+                "CREATE UNIQUE INDEX ON t (id, name) INCLUDE (note); INSERT INTO t VALUES (NULL, 'a', 1), (NULL, 'b', 1)");
+        try (var reading = new Reading<>(database.source(Item.class))) {
+            assertThat(reading.next(1)).containsExactly(FIRST);
+            reading.restart(() -> database.run("UPDATE t SET name = 'c' WHERE name = 'b'"));
+            assertThat(reading.next(1)).containsExactly(Change.insert(new Item(1, "c")));
+            database.run("DELETE FROM t WHERE name = 'a'");
+            assertThat(reading.next(1)).containsExactly(Change.delete(new Item(1, "a")));
+        }
+    }
+
     enum Mood {
         GLAD
     }

@@ -4,6 +4,8 @@ import dev.gyre.jdbc.testing.PostgresServer;
 import dev.gyre.testsupport.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -64,6 +66,38 @@ record TestDatabase(PostgresServer server, String name) implements AutoCloseable
         } catch (SQLException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Gives the later sessions of this database a setting, such as {@code work_mem = '1MB'}. */
+    void set(String setting) {
+        run("ALTER DATABASE " + name + " SET " + setting);
+    }
+
+    /** Sets {@code synchronous_standby_names} for the whole server. */
+    void setSynchronousStandbys(String names) {
+        run("ALTER SYSTEM SET synchronous_standby_names = '" + names + "'", "SELECT pg_reload_conf()");
+    }
+
+    /** Returns the statements of {@code pg_dump --schema-only}, without those that only {@code psql} or a later server knows. */
+    String dumpSchema(String schema) throws IOException, InterruptedException {
+        var program = Program.POSTGRES_18.path().toRealPath().resolveSibling("pg_dump");
+        var address = URI.create(url().substring("jdbc:".length()));
+        var dump = new ProcessBuilder(
+                        program.toString(),
+                        "--schema-only",
+                        "--schema=" + schema,
+                        "--host=" + address.getHost(),
+                        "--port=" + address.getPort(),
+                        "--username=gyre",
+                        "--no-password",
+                        name)
+                .redirectError(ProcessBuilder.Redirect.INHERIT);
+        var process = dump.start();
+        var text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.waitFor() != 0) {
+            throw new IOException("pg_dump has ended with the status " + process.exitValue());
+        }
+        return text.replaceAll("(?m)^(\\\\|SET transaction_timeout).*$", "");
     }
 
     List<List<String>> rows(String query) {
