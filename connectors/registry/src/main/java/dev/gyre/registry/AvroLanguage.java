@@ -42,9 +42,9 @@ final class AvroLanguage implements SchemaLanguage {
     }
 
     @Override
-    public Decoder decoder(RegisteredSchema registered, Planner planner) {
+    public Decoder decoder(RegisteredSchema registered, ReaderSchemas<RegisteredSchema> readers, Planner planner) {
         var schema = parse(registered);
-        var convert = planner.plan(AvroLayout.of(schema), List.of());
+        var convert = planner.plan(AvroLayout.of(schema, readers.parsed(AvroLanguage::parse)), List.of());
         var reader = new GenericDatumReader<Object>(schema, schema, AvroLayout.MODEL);
         return (bytes, offset) -> {
             var in = DecoderFactory.get().binaryDecoder(bytes, offset, bytes.length - offset, null);

@@ -46,9 +46,21 @@ final class AvroLayout {
         MODEL.setFastReaderEnabled(false); // it would load the classes that a schema names
     }
 
-    private AvroLayout() {}
+    private final AvroResolution resolution;
+
+    private AvroLayout(AvroResolution resolution) {
+        this.resolution = resolution;
+    }
 
     static Layout of(Schema schema) {
+        return of(schema, ReaderSchemas.none());
+    }
+
+    static Layout of(Schema schema, ReaderSchemas<Schema> readers) {
+        return new AvroLayout(new AvroResolution(schema, readers)).layout(schema);
+    }
+
+    private Layout layout(Schema schema) {
         var logical = schema.getLogicalType();
         var conversion = LOGICAL.getConversionFor(logical);
         if (conversion == null) {
@@ -75,7 +87,7 @@ final class AvroLayout {
         return canonical.equalsIgnoreCase(text) ? text : canonical;
     }
 
-    private static Layout plain(Schema schema) {
+    private Layout plain(Schema schema) {
         return switch (schema.getType()) {
             case NULL -> new Layout.OrNull(new Layout.Nothing());
             case BOOLEAN -> new Layout.Single(Scalar.BOOLEAN);
@@ -90,53 +102,60 @@ final class AvroLayout {
             case FIXED ->
                 new Layout.Single(
                         Scalar.BYTES, value -> ((GenericFixed) value).bytes(), value -> fixed(schema, (byte[]) value));
-            case ENUM ->
-                new Layout.Choice(
-                        schema.getEnumSymbols().stream().map(List::of).toList(),
-                        Object::toString,
+            case ENUM -> {
+                var symbols = resolution.symbols(schema);
+                yield new Layout.Choice(
+                        schema.getEnumSymbols().stream()
+                                .map(symbols)
+                                .distinct()
+                                .map(List::of)
+                                .toList(),
+                        value -> symbols.apply(value.toString()),
                         name -> new GenericData.EnumSymbol(schema, name));
+            }
             case ARRAY ->
-                new Layout.ListOf(of(schema.getElementType()), value -> (List<?>) value, elements -> elements);
-            case MAP -> new Layout.MapOf(of(schema.getValueType()), value -> (Map<?, ?>) value, entries -> entries);
+                new Layout.ListOf(layout(schema.getElementType()), value -> (List<?>) value, elements -> elements);
+            case MAP -> new Layout.MapOf(layout(schema.getValueType()), value -> (Map<?, ?>) value, entries -> entries);
             case RECORD ->
                 new Layout.Struct(
                         Stream.concat(Stream.of(schema.getFullName()), schema.getAliases().stream())
                                 .toList(),
-                        () -> schema.getFields().stream().map(AvroLayout::field).toList(),
-                        values -> record(schema, values));
+                        () -> schema.getFields().stream().map(this::field).toList(),
+                        values -> record(schema, values),
+                        () -> resolution.furtherFields(schema, this::field));
             case UNION -> union(schema);
         };
     }
 
-    private static Layout union(Schema schema) {
+    private Layout union(Schema schema) {
         var types = schema.getTypes().stream()
                 .filter(type -> type.getType() != Schema.Type.NULL)
                 .toList();
         var present = types.size() == 1
-                ? of(types.getFirst())
+                ? layout(types.getFirst())
                 : new Layout.Union(
                         () -> schema.getTypes().stream()
-                                .map(type -> new Layout.Branch(of(type), value -> value, value -> value))
+                                .map(type -> new Layout.Branch(layout(type), value -> value, value -> value))
                                 .toList(),
                         value -> MODEL.resolveUnion(schema, value));
         return schema.isNullable() ? new Layout.OrNull(present) : present;
     }
 
-    private static Layout.Field field(Schema.Field field) {
+    private Layout.Field field(Schema.Field field) {
         return new Layout.Field(
                 field.name(),
                 List.copyOf(field.aliases()),
-                of(field.schema()),
+                layout(field.schema()),
                 fallback(field),
                 Optional.empty(),
                 record -> ((IndexedRecord) record).get(field.pos()));
     }
 
-    private static Optional<Object> fallback(Schema.Field field) {
+    static Optional<Object> fallback(Schema.Field field) {
         try {
             return field.hasDefaultValue() ? Optional.ofNullable(MODEL.getDefaultValue(field)) : Optional.empty();
         } catch (RuntimeException e) {
-            return Optional.empty(); // registries accept invalid defaults, and a reader does not need them
+            return Optional.empty(); // registries accept invalid defaults
         }
     }
 

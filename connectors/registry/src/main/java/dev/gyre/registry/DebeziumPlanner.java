@@ -10,25 +10,36 @@ import java.util.function.UnaryOperator;
 
 /** The planner for Debezium's change events, which become {@link Change}s of rows. */
 record DebeziumPlanner(DataType row) implements SchemaLanguage.Planner {
+    private static final String LOG_OLD_ROWS =
+            ". Let the database log whole old rows; in PostgreSQL, set REPLICA IDENTITY FULL on the table";
+
     @Override
     public UnaryOperator<Object> plan(Layout message, List<String> alternatives) {
         var operation = field(message, "op", DataType.of(String.class), "");
-        var before = field(
-                message,
-                "before",
-                row,
-                ". Let the database log old rows; in PostgreSQL, set REPLICA IDENTITY FULL on the table");
+        var before = field(message, "before", row, LOG_OLD_ROWS);
         var after = field(message, "after", row, "");
         return event -> switch ((String) operation.apply(event)) {
             case "c", "r" -> Change.insert(after.apply(event));
             case "u" -> Change.update(before.apply(event), after.apply(event));
-            case "d" -> Change.delete(before.apply(event));
+            case "d" -> deletion(before, event);
             case "t" ->
                 throw new IllegalArgumentException(
                         "the table was truncated, and the event does not say which rows it had");
             default ->
                 throw new IllegalArgumentException("the operation \"" + operation.apply(event) + "\" is unknown");
         };
+    }
+
+    /** If the database logs only the key of a deleted row, Debezium fills its other columns with nulls, zeros and empty strings. */
+    private static Change<Object> deletion(UnaryOperator<Object> before, Object event) {
+        try {
+            return Change.delete(before.apply(event));
+        } catch (IllegalArgumentException e) {
+            throw String.valueOf(e.getMessage()).endsWith(LOG_OLD_ROWS)
+                    ? e
+                    : new IllegalArgumentException(
+                            e.getMessage() + ". The deletion may have only the key of its row" + LOG_OLD_ROWS, e);
+        }
     }
 
     /** Returns whether a message has the fields of a change event. */

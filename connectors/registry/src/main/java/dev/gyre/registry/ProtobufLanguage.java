@@ -36,15 +36,17 @@ final class ProtobufLanguage implements SchemaLanguage {
     }
 
     @Override
-    public Decoder decoder(RegisteredSchema schema, Planner planner) {
+    public Decoder decoder(RegisteredSchema schema, ReaderSchemas<RegisteredSchema> readers, Planner planner) {
+        var readerFiles = readers.parsed(ProtoFiles::parse);
         var file = ProtoFiles.parse(schema);
         var names =
                 withNested(file.getMessageTypes()).map(Descriptor::getFullName).toList();
-        var readers = new LinkedHashMap<Descriptor, UnaryOperator<Object>>();
+        var plans = new LinkedHashMap<Descriptor, UnaryOperator<Object>>();
         return (bytes, offset) -> {
             var in = CodedInputStream.newInstance(bytes, offset, bytes.length - offset);
             var message = readPath(file, in);
-            var convert = readers.computeIfAbsent(message, absent -> planner.plan(ProtobufLayout.of(message), names));
+            var convert = plans.computeIfAbsent(
+                    message, absent -> planner.plan(ProtobufLayout.of(message, readerFiles), names));
             // A required field may be missing if the record omits it.
             var value = DynamicMessage.newBuilder(message).mergeFrom(in).buildPartial();
             in.checkLastTagWas(0);
@@ -103,7 +105,7 @@ final class ProtobufLanguage implements SchemaLanguage {
     }
 
     private static Encoder encoder(Descriptor message, DataType type) {
-        var convert = Mapping.writer(type, ProtobufLayout.of(message));
+        var convert = Mapping.writer(type, ProtobufLayout.of(message, ReaderSchemas.none()));
         var path = new ArrayList<Integer>();
         for (var level = message; level != null; level = level.getContainingType()) {
             path.addFirst(level.getIndex());
@@ -127,7 +129,7 @@ final class ProtobufLanguage implements SchemaLanguage {
                 .findFirst();
     }
 
-    private static Stream<Descriptor> withNested(List<Descriptor> messages) {
+    static Stream<Descriptor> withNested(List<Descriptor> messages) {
         return Stream.concat(
                 messages.stream(), messages.stream().flatMap(message -> withNested(message.getNestedTypes())));
     }

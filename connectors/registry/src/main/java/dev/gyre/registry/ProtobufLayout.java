@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +30,17 @@ final class ProtobufLayout {
     private static final String WRAPPERS = "google/protobuf/wrappers.proto";
     private static final int UNSIGNED_LONG_DIGITS = 20;
 
-    private ProtobufLayout() {}
+    private final ProtobufResolution resolution;
 
-    static Layout of(Descriptor message) {
+    private ProtobufLayout(ProtobufResolution resolution) {
+        this.resolution = resolution;
+    }
+
+    static Layout of(Descriptor message, ReaderSchemas<FileDescriptor> readers) {
+        return new ProtobufLayout(new ProtobufResolution(message, readers)).layout(message);
+    }
+
+    private Layout layout(Descriptor message) {
         if (message.isPlaceholder()) {
             return new Layout.Unsupported("a type from an import that the registry does not have");
         }
@@ -47,10 +57,13 @@ final class ProtobufLayout {
         var struct = new Layout.Struct(
                 List.of(message.getFullName()),
                 () -> Stream.concat(
-                                fields.stream().map(ProtobufLayout::field),
-                                oneOfs.stream().map(ProtobufLayout::unionField))
+                                fields.stream()
+                                        .filter(field -> !resolution.isHidden(field))
+                                        .map(this::field),
+                                oneOfs.stream().map(this::unionField))
                         .toList(),
-                values -> create(message, values));
+                values -> create(message, values),
+                () -> resolution.furtherFields(message, this::field));
         if (oneOfs.size() == 1 && fields.stream().noneMatch(FieldDescriptor::isRequired)) {
             return new Layout.Either(struct, union(oneOfs.getFirst()));
         }
@@ -59,7 +72,7 @@ final class ProtobufLayout {
                 .orElse(struct);
     }
 
-    private static Layout.Field unionField(OneofDescriptor oneOf) {
+    private Layout.Field unionField(OneofDescriptor oneOf) {
         return new Layout.Field(
                 oneOf.getName(),
                 new Layout.OrNull(union(oneOf)),
@@ -67,18 +80,17 @@ final class ProtobufLayout {
     }
 
     /** Returns a union whose values are the messages that contain {@code oneOf}. */
-    private static Layout union(OneofDescriptor oneOf) {
+    private Layout union(OneofDescriptor oneOf) {
         var fields = oneOf.getFields();
-        return new Layout.Union(
-                () -> fields.stream().map(ProtobufLayout::branch).toList(), message -> {
-                    if (!((Message) message).hasOneof(oneOf)) {
-                        throw new IllegalArgumentException("no field of " + oneOf.getFullName() + " has a value");
-                    }
-                    return fields.indexOf(((Message) message).getOneofFieldDescriptor(oneOf));
-                });
+        return new Layout.Union(() -> fields.stream().map(this::branch).toList(), message -> {
+            if (!((Message) message).hasOneof(oneOf)) {
+                throw new IllegalArgumentException("no field of " + oneOf.getFullName() + " has a value");
+            }
+            return fields.indexOf(((Message) message).getOneofFieldDescriptor(oneOf));
+        });
     }
 
-    private static Layout.Branch branch(FieldDescriptor field) {
+    private Layout.Branch branch(FieldDescriptor field) {
         return new Layout.Branch(
                 single(field),
                 message -> get(message, field),
@@ -110,7 +122,7 @@ final class ProtobufLayout {
         return message.build();
     }
 
-    private static Layout.Field field(FieldDescriptor field) {
+    private Layout.Field field(FieldDescriptor field) {
         var layout = field.isRepeated()
                 ? new Layout.ListOf(single(field), value -> (List<?>) value, elements -> elements)
                 : single(field);
@@ -174,7 +186,7 @@ final class ProtobufLayout {
         return bytes.toStringUtf8();
     }
 
-    private static Layout map(Descriptor entry) {
+    private Layout map(Descriptor entry) {
         var key = entry.getFields().get(0);
         var value = entry.getFields().get(1);
         if (!(single(key) instanceof Layout.Single keys && keys.kind() == Scalar.STRING)) {
@@ -196,7 +208,7 @@ final class ProtobufLayout {
                 });
     }
 
-    private static Layout single(FieldDescriptor field) {
+    private Layout single(FieldDescriptor field) {
         if (ProtoFiles.isText(field)) {
             return new Layout.Single(
                     Scalar.STRING, value -> text((ByteString) value), value -> ByteString.copyFromUtf8((String) value));
@@ -224,15 +236,20 @@ final class ProtobufLayout {
                         Scalar.BYTES,
                         value -> ((ByteString) value).toByteArray(),
                         value -> ByteString.copyFrom((byte[]) value));
-            case ENUM ->
-                new Layout.Choice(
-                        field.getEnumType().getValues().stream()
-                                .map(ProtobufLayout::namesOf)
-                                .toList(),
-                        unset(field),
-                        value -> ((EnumValueDescriptor) value).getName(),
-                        field.getEnumType()::findValueByName);
-            case MESSAGE, GROUP -> of(field.getMessageType());
+            case ENUM -> choice(field);
+            case MESSAGE, GROUP -> layout(field.getMessageType());
         };
+    }
+
+    private Layout choice(FieldDescriptor field) {
+        var asRead = new LinkedHashMap<String, EnumValueDescriptor>();
+        field.getEnumType().getValues().forEach(value -> asRead.put(value.getName(), resolution.asRead(value)));
+        UnaryOperator<String> rename =
+                name -> asRead.containsKey(name) ? asRead.get(name).getName() : name;
+        return new Layout.Choice(
+                asRead.values().stream().map(ProtobufLayout::namesOf).toList(),
+                unset(field).map(rename),
+                value -> rename.apply(((EnumValueDescriptor) value).getName()),
+                field.getEnumType()::findValueByName);
     }
 }

@@ -2,6 +2,7 @@ package dev.gyre.registry;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.core.thread.ElasticPool;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.TransientFailure;
@@ -13,6 +14,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,12 +32,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
 
 /**
  * The requests to a registry. They throw a {@link TransientFailure} while it is unavailable, and a {@link PermanentFailure} if
  * it refuses them. This class is thread-safe.
  */
 final class RegistryClient {
+    private static final Logger log = SafeLogger.of(RegistryClient.class);
+
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String CONTENT_TYPE = "application/vnd.schemaregistry.v1+json";
     private static final Executor BACKGROUND = new ElasticPool("gyre-registry");
@@ -65,6 +70,16 @@ final class RegistryClient {
     private final ConcurrentHashMap<SchemaId, CompletableFuture<Optional<RegisteredSchema>>> byId =
             new ConcurrentHashMap<>();
 
+    /** The requests for the versions of a subject, by the schema for which they were needed. A later schema may need later ones. */
+    private final ConcurrentHashMap<SchemaId, CompletableFuture<List<RegisteredSchema>>> versionsById =
+            new ConcurrentHashMap<>();
+
+    /** The versions that have been fetched, by their paths. */
+    private final ConcurrentHashMap<String, RegisteredSchema> versionsByPath = new ConcurrentHashMap<>();
+
+    /** Whether the credentials have been accepted, or may be renewed. A refusal may then be followed by a success. */
+    private volatile boolean mayRecoverAccess;
+
     private final AtomicInteger unknownIds = new AtomicInteger();
 
     /** The id of a schema, and a subject that has it. A registry finds the id's context by the subject, and checks permissions on it. */
@@ -78,31 +93,68 @@ final class RegistryClient {
                 .build();
     }
 
-    RegistryClient(String url, Optional<Supplier<String>> authorization, Optional<HttpClient> http) {
+    RegistryClient(String url, Optional<Supplier<String>> authorization, boolean hasTokens, Optional<HttpClient> http) {
         this.url = url;
+        this.mayRecoverAccess = hasTokens;
         this.authorization = authorization;
         this.http = http;
     }
 
     /** Returns the schema with an id, or empty if there is none. Only the call that starts the request waits for it, and briefly. */
     Optional<RegisteredSchema> schema(SchemaId id) {
-        var started = new CompletableFuture<Optional<RegisteredSchema>>();
-        var earlier = byId.putIfAbsent(id, started);
+        var schema = await(byId, id, () -> find(id).map(found -> resolve(id.number(), id.subject(), found)));
+        if (schema.isEmpty() && unknownIds.incrementAndGet() % MAX_UNKNOWN_IDS == 0) {
+            byId.values()
+                    .removeIf(known -> known.state() == Future.State.SUCCESS
+                            && known.resultNow().isEmpty());
+        }
+        return schema;
+    }
+
+    /** Returns the versions of the subject of a schema, from the oldest. It waits as {@link #schema} does. */
+    List<RegisteredSchema> versions(SchemaId id) {
+        return await(versionsById, id, () -> fetchVersions(id.subject()));
+    }
+
+    private List<RegisteredSchema> fetchVersions(String subject) {
+        var response = send(versionsPath(subject), Optional.empty());
+        var numbers = parse(response.body());
+        if (response.statusCode() != 200 || !numbers.isArray()) {
+            // The subject is a guess, and a reader's permission may be only for schemas by their ids.
+            if (response.statusCode() != 403 && response.statusCode() != 404) {
+                interpret(response);
+            }
+            log.warn(
+                    "The schema registry at {} lists no versions of the subject {}, so defaults and former names of fields are unknown."
+                            + " Call subject(…) or schema(…) to give them",
+                    url,
+                    subject);
+            return List.of();
+        }
+        var versions = new ArrayList<RegisteredSchema>();
+        for (var number : numbers) {
+            var path = versionsPath(subject) + "/" + number.asInt();
+            Optional.ofNullable(versionsByPath.get(path))
+                    .or(() -> get(path).map(found -> resolve(found.path("id").asInt(), subject, found)))
+                    .ifPresent(version -> {
+                        versionsByPath.put(path, version);
+                        versions.add(version);
+                    });
+        }
+        return versions;
+    }
+
+    private <V> V await(ConcurrentHashMap<SchemaId, CompletableFuture<V>> requests, SchemaId id, Supplier<V> fetch) {
+        var started = new CompletableFuture<V>();
+        var earlier = requests.putIfAbsent(id, started);
         if (earlier == null) {
-            var unused = started.completeAsync(
-                    () -> find(id).map(found -> resolve(id.number(), id.subject(), found)), BACKGROUND);
+            var unused = started.completeAsync(fetch, BACKGROUND);
         }
         var request = Objects.requireNonNullElse(earlier, started);
         try {
-            var schema = request.get(earlier == null ? PATIENCE.toNanos() : 0, TimeUnit.NANOSECONDS);
-            if (schema.isEmpty() && unknownIds.incrementAndGet() % MAX_UNKNOWN_IDS == 0) {
-                byId.values()
-                        .removeIf(known -> known.state() == Future.State.SUCCESS
-                                && known.resultNow().isEmpty());
-            }
-            return schema;
+            return request.get(earlier == null ? PATIENCE.toNanos() : 0, TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
-            byId.remove(id, request);
+            requests.remove(id, request);
             throw e.getCause() instanceof RuntimeException known
                     ? known
                     : unavailable("cannot be asked: " + e.getCause(), e);
@@ -136,36 +188,52 @@ final class RegistryClient {
     /** Makes the next {@link #schema} with this id ask the registry again. */
     void forget(SchemaId id) {
         byId.remove(id);
+        versionsById.remove(id);
+        versionsByPath.clear();
     }
 
     /** Returns the latest schema of a subject, if it has any. */
     Optional<RegisteredSchema> latest(String subject) {
-        return get(versions(subject) + "/latest")
+        return get(versionsPath(subject) + "/latest")
                 .map(found -> resolve(found.path("id").asInt(), subject, found));
     }
 
     /**
-     * Adds a schema to a subject unless it has it, and returns the id. If several clients create a subject at once, Apicurio
+     * Adds a schema to a subject unless it has it, and returns it as it is stored. If several clients create a subject at once, Apicurio
      * Registry answers all but one with an internal error, or with a conflict as for an incompatible schema. So the workers
      * of one process take turns, and a conflict counts only if it occurs again.
      */
-    synchronized int register(String subject, String language, String text) {
+    synchronized RegisteredSchema register(String subject, String language, String text) {
         var body = Optional.of(JSON.createObjectNode()
                 .put("schema", text)
                 .put("schemaType", language)
                 .toString());
-        var response = send(versions(subject), body);
+        var response = send(versionsPath(subject), body);
         for (int repeats = 0; response.statusCode() == CONFLICT && repeats < REPEATS_AFTER_CONFLICT; repeats++) {
-            response = send(versions(subject), body);
+            response = send(versionsPath(subject), body);
         }
-        return interpret(response)
-                .map(answer -> answer.path("id"))
-                .filter(JsonNode::isInt)
-                .orElseThrow(() -> failure("has not registered the schema of subject " + subject + ". Check the URL"))
-                .asInt();
+        var answer = interpret(response)
+                .filter(json -> json.path("id").isInt())
+                .orElseThrow(() -> failure("has not registered the schema of subject " + subject + ". Check the URL"));
+        var id = new SchemaId(answer.path("id").asInt(), subject);
+        return new RegisteredSchema(
+                id.number(), language, text, Map.of(), Rule.allOf(describe(id).orElse(answer)));
     }
 
-    private static String versions(String subject) {
+    /**
+     * Asks for a schema that was just registered. It may have inherited rules from the previous version or from the registry's
+     * configuration, which not every registry tells the client that registers it.
+     */
+    private Optional<JsonNode> describe(SchemaId id) {
+        try {
+            return find(id);
+        } catch (PermanentFailure e) { // a producer may be allowed only to write
+            log.warn("The rules of schema {} may be unknown: {}", id.number(), e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private static String versionsPath(String subject) {
         return "/subjects/" + encode(subject) + "/versions";
     }
 
@@ -177,7 +245,8 @@ final class RegistryClient {
         var references = new LinkedHashMap<String, String>();
         var owner = contextOf(subject).isEmpty() ? found.path("subject").asText("") : subject;
         addReferences(found, contextOf(owner), new TreeSet<>(), references);
-        return new RegisteredSchema(id, found.path("schemaType").asText("AVRO"), textOf(found), references);
+        return new RegisteredSchema(
+                id, found.path("schemaType").asText("AVRO"), textOf(found), references, Rule.allOf(found));
     }
 
     private String textOf(JsonNode found) {
@@ -196,7 +265,8 @@ final class RegistryClient {
             if (seen.add(name)) {
                 var given = reference.path("subject").asText();
                 var subject = contextOf(given).isEmpty() ? context + given : given;
-                var path = versions(subject) + "/" + reference.path("version").asInt();
+                var path =
+                        versionsPath(subject) + "/" + reference.path("version").asInt();
                 var found = get(path + "?deleted=true")
                         .orElseThrow(() -> failure("has lost " + path + ", to which another schema refers"));
                 addReferences(found, contextOf(subject), seen, texts);
@@ -250,6 +320,7 @@ final class RegistryClient {
         int status = response.statusCode();
         var json = parse(response.body());
         if (status == 200 && json.isObject()) {
+            mayRecoverAccess = true;
             return Optional.of(json);
         }
         if (status == 404 && ABSENT_CODES.contains(json.path("error_code").asInt())) {
@@ -260,7 +331,7 @@ final class RegistryClient {
                 + (message.isEmpty()
                         ? ""
                         : " (" + message.substring(0, Math.min(message.length(), QUOTED_CHARS)) + ")");
-        if (status >= 500 || status == 408 || status == 429) {
+        if (status >= 500 || status == 408 || status == 429 || (status == 401 && mayRecoverAccess)) {
             throw unavailable(answer, new IOException("HTTP status " + status));
         }
         throw failure(answer

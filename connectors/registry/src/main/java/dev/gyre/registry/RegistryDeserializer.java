@@ -3,11 +3,14 @@ package dev.gyre.registry;
 import dev.gyre.formats.mapping.SchemaMismatch;
 import dev.gyre.registry.RegistryClient.SchemaId;
 import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.api.TransientFailure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.serialization.Deserializer;
@@ -16,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** A deserializer of Confluent's wire format. */
 final class RegistryDeserializer<T> implements Deserializer<T> {
     private final Binding<?> binding;
+    private final Optional<RegisteredSchema> given;
     private final SchemaLanguage.Planner planner;
     private final UnaryOperator<String> subjectOfTopic;
     private final boolean rejectsOthers;
@@ -25,10 +29,13 @@ final class RegistryDeserializer<T> implements Deserializer<T> {
     /** Creates a deserializer. The conversions of {@code planner} must return instances of {@code T}. */
     RegistryDeserializer(
             Binding<?> binding,
+            Optional<String> givenSchema,
             SchemaLanguage.Planner planner,
             UnaryOperator<String> subjectOfTopic,
             boolean rejectsOthers) {
         this.binding = binding;
+        this.given = givenSchema.map(
+                text -> RegisteredSchema.proposed(binding.language().name(), text));
         this.planner = planner;
         this.subjectOfTopic = subjectOfTopic;
         this.rejectsOthers = rejectsOthers;
@@ -57,6 +64,9 @@ final class RegistryDeserializer<T> implements Deserializer<T> {
                     topic,
                     "has a record with " + reason + ". To pass such records to onError, call rejectingOtherSchemas()",
                     e);
+        } catch (PermanentFailure e) {
+            binding.registry().forget(id);
+            throw e;
         }
     }
 
@@ -67,8 +77,10 @@ final class RegistryDeserializer<T> implements Deserializer<T> {
                         + (id.number() == 0
                                 ? "The id 0 suggests another wire format, such as a plain number or an id of eight bytes"
                                 : "Check that the producers use this registry, and that it has not lost data")));
+        binding.requireNoRules(schema, Rule.Occasion.READING);
         try {
-            return binding.language().decoder(binding.check(schema), planner);
+            return binding.language()
+                    .decoder(binding.check(schema), new ReaderSchemas<>(given, () -> versions(id)), planner);
         } catch (SchemaMismatch e) {
             // The result is kept, so that the schema is not parsed for each record.
             return (bytes, offset) -> {
@@ -77,12 +89,21 @@ final class RegistryDeserializer<T> implements Deserializer<T> {
         }
     }
 
+    /** Returns the versions of a subject, for a component that a schema lacks. A rule might compute that from other fields. */
+    private List<RegisteredSchema> versions(SchemaId id) {
+        var versions = binding.registry().versions(id).stream()
+                .filter(version -> version.language().equals(binding.language().name()))
+                .toList();
+        versions.forEach(version -> binding.requireNoRules(version, Rule.Occasion.MIGRATION));
+        return versions;
+    }
+
     @SuppressWarnings("unchecked") // see the constructor
     private T decode(SchemaLanguage.Decoder decoder, int id, byte[] bytes) {
         try {
             return (T) decoder.decode(bytes, Binding.HEADER_BYTES);
-        } catch (SchemaMismatch e) {
-            throw e;
+        } catch (SchemaMismatch | TransientFailure | PermanentFailure e) {
+            throw e; // the conversion of a Protobuf message is planned at its first record
         } catch (IOException | RuntimeException | StackOverflowError e) {
             throw new SerializationException(
                     "not a valid " + binding.type().getSimpleName() + " of schema " + id + ": "

@@ -29,22 +29,33 @@ public final class RegistryFormat<T> {
     /** Returns the schema that serializers register, or empty to use the latest one. */
     private final Supplier<Optional<String>> schema;
 
+    /** The schema that the program has given, which is also that of its readers. */
+    private final Optional<String> given;
+
     private final Optional<String> subject;
     private final boolean rejectsOthers;
     private final boolean matchesNames;
 
     RegistryFormat(Binding<T> binding) {
-        this(binding, () -> binding.language().derive(binding.dataType()), Optional.empty(), false, false);
+        this(
+                binding,
+                () -> binding.language().derive(binding.dataType()),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                false);
     }
 
     private RegistryFormat(
             Binding<T> binding,
             Supplier<Optional<String>> schema,
+            Optional<String> given,
             Optional<String> subject,
             boolean rejectsOthers,
             boolean matchesNames) {
         this.binding = binding;
         this.schema = schema;
+        this.given = given;
         this.subject = subject;
         this.rejectsOthers = rejectsOthers;
         this.matchesNames = matchesNames;
@@ -52,7 +63,8 @@ public final class RegistryFormat<T> {
 
     /**
      * Returns a format whose serializers register the given schema, and write with it. Of several Protobuf messages, they use the one
-     * with the simple name of the record, or else the first.
+     * with the simple name of the record, or else the first. Its deserializers take it as the reader's schema: for Avro's defaults and aliases,
+     * and for the numbers of Protobuf's fields.
      *
      * @param text the content of an {@code .avsc} or a {@code .proto} file, which must not need other schemas of the registry
      * @throws IllegalArgumentException if the schema is invalid, or cannot hold the values of this format's type
@@ -66,17 +78,18 @@ public final class RegistryFormat<T> {
             throw new IllegalArgumentException(
                     "the schema cannot be used for " + binding.type().getSimpleName() + ": " + e.getMessage(), e);
         }
-        return new RegistryFormat<>(binding, () -> Optional.of(clean), subject, rejectsOthers, matchesNames);
+        return new RegistryFormat<>(
+                binding, () -> Optional.of(clean), Optional.of(clean), subject, rejectsOthers, matchesNames);
     }
 
     /** Returns a format whose serializers register nothing, and write with the schema that is the latest of their subject when they start. */
     public RegistryFormat<T> latestSchema() {
-        return new RegistryFormat<>(binding, Optional::empty, subject, rejectsOthers, matchesNames);
+        return new RegistryFormat<>(binding, Optional::empty, Optional.empty(), subject, rejectsOthers, matchesNames);
     }
 
     /** Returns a format that uses this subject, instead of the topic's name followed by {@code -key} or {@code -value}. */
     public RegistryFormat<T> subject(String name) {
-        return new RegistryFormat<>(binding, schema, Optional.of(name), rejectsOthers, matchesNames);
+        return new RegistryFormat<>(binding, schema, given, Optional.of(name), rejectsOthers, matchesNames);
     }
 
     /**
@@ -84,7 +97,7 @@ public final class RegistryFormat<T> {
      * that fails the job even after {@code onError}, because the cause is usually a wrong registry or an outdated program.
      */
     public RegistryFormat<T> rejectingOtherSchemas() {
-        return new RegistryFormat<>(binding, schema, subject, true, matchesNames);
+        return new RegistryFormat<>(binding, schema, given, subject, true, matchesNames);
     }
 
     /**
@@ -95,7 +108,18 @@ public final class RegistryFormat<T> {
      * @since 0.4.0
      */
     public RegistryFormat<T> matchingNames() {
-        return new RegistryFormat<>(binding, schema, subject, rejectsOthers, true);
+        return new RegistryFormat<>(binding, schema, given, subject, rejectsOthers, true);
+    }
+
+    /**
+     * Returns a format that disregards a rule of the registry's data contracts. Gyre cannot carry out rules, so by default a schema with
+     * one fails the job. A reader may do without the decryption of a field that its record lacks, for example.
+     *
+     * @param name the name of the rule
+     * @since 0.5.0
+     */
+    public RegistryFormat<T> ignoringRule(String name) {
+        return new RegistryFormat<>(binding.ignoringRule(name), schema, given, subject, rejectsOthers, matchesNames);
     }
 
     /**
@@ -104,7 +128,7 @@ public final class RegistryFormat<T> {
      */
     public Deserializer<T> deserializer() {
         return new RegistryDeserializer<>(
-                binding, new ValuePlanner(binding.dataType(), matchesNames), subjects("-value"), rejectsOthers);
+                binding, given, new ValuePlanner(binding.dataType(), matchesNames), subjects("-value"), rejectsOthers);
     }
 
     /**
@@ -114,7 +138,7 @@ public final class RegistryFormat<T> {
      */
     public Deserializer<T> keyDeserializer() {
         return new RegistryDeserializer<>(
-                binding, new ValuePlanner(binding.dataType(), matchesNames), subjects("-key"), rejectsOthers);
+                binding, given, new ValuePlanner(binding.dataType(), matchesNames), subjects("-key"), rejectsOthers);
     }
 
     /**
@@ -126,7 +150,7 @@ public final class RegistryFormat<T> {
      */
     public Deserializer<Change<T>> changeDeserializer() {
         return new RegistryDeserializer<>(
-                binding, new DebeziumPlanner(binding.dataType()), subjects("-value"), rejectsOthers);
+                binding, Optional.empty(), new DebeziumPlanner(binding.dataType()), subjects("-value"), rejectsOthers);
     }
 
     /** Returns a new serializer of values, for one thread. It writes null as null, and contacts the registry with the first value for each topic. */

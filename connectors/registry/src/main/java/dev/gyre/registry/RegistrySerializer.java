@@ -108,8 +108,9 @@ final class RegistrySerializer<T> implements Serializer<T> {
                             "has no schema under the subject " + subject + ". Register one, or pass it to schema(…)"));
             // The check comes first, because later versions of a subject must be compatible even with a wrong one.
             var encoder = language.encoder(binding.check(schema), type);
-            int id = schema.isProposed() ? registry.register(subject, language.name(), schema.text()) : schema.id();
-            return new Plan(new SchemaId(id, subject), encoder);
+            var stored = schema.isProposed() ? registry.register(subject, language.name(), schema.text()) : schema;
+            binding.requireNoRules(stored, Rule.Occasion.WRITING);
+            return new Plan(new SchemaId(stored.id(), subject), encoder);
         } catch (SchemaMismatch e) {
             throw new PermanentFailure(
                     subject,

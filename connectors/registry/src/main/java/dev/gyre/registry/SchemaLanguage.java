@@ -20,7 +20,7 @@ interface SchemaLanguage {
      * Returns a function from the bytes after the schema's id to a Java value, for one thread. It throws a
      * {@link SchemaMismatch} if the bytes select a part of the schema that does not fit, and other exceptions if they are malformed.
      */
-    Decoder decoder(RegisteredSchema schema, Planner planner);
+    Decoder decoder(RegisteredSchema schema, ReaderSchemas<RegisteredSchema> readers, Planner planner);
 
     /** Returns a function that appends the bytes of a value of {@code type}, for one thread. */
     Encoder encoder(RegisteredSchema schema, DataType type);

@@ -6,6 +6,7 @@ import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -22,14 +23,17 @@ import java.util.function.Supplier;
 public final class SchemaRegistry {
     private final String url;
     private final Optional<Supplier<String>> authorization;
+    private final boolean hasTokens;
     private final Optional<HttpClient> http;
     private final RegistryClient client;
 
-    private SchemaRegistry(String url, Optional<Supplier<String>> authorization, Optional<HttpClient> http) {
+    private SchemaRegistry(
+            String url, Optional<Supplier<String>> authorization, boolean hasTokens, Optional<HttpClient> http) {
+        this.hasTokens = hasTokens;
         this.url = url;
         this.authorization = authorization;
         this.http = http;
-        this.client = new RegistryClient(url, authorization, http);
+        this.client = new RegistryClient(url, authorization, hasTokens, http);
     }
 
     /**
@@ -45,24 +49,24 @@ public final class SchemaRegistry {
             throw new IllegalArgumentException("a schema registry needs one URL such as http://registry:8081"
                     + (url.contains("@") ? ". Pass credentials to basicAuth(…)" : ""));
         }
-        return new SchemaRegistry(url.replaceFirst("/+$", ""), Optional.empty(), Optional.empty());
+        return new SchemaRegistry(url.replaceFirst("/+$", ""), Optional.empty(), false, Optional.empty());
     }
 
     /** Returns a registry that is sent a user name and a password, or an API key and its secret. */
     public SchemaRegistry basicAuth(String user, String password) {
         var header =
                 "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
-        return new SchemaRegistry(url, Optional.of(() -> header), http);
+        return new SchemaRegistry(url, Optional.of(() -> header), false, http);
     }
 
     /** Returns a registry that is sent a bearer token. {@code token} is called before each request, on any thread. */
     public SchemaRegistry bearerToken(Supplier<String> token) {
-        return new SchemaRegistry(url, Optional.of(() -> "Bearer " + token.get().strip()), http);
+        return new SchemaRegistry(url, Optional.of(() -> "Bearer " + token.get().strip()), true, http);
     }
 
     /** Returns a registry that is reached through {@code client}, which may have its own certificates or a proxy. */
     public SchemaRegistry using(HttpClient client) {
-        return new SchemaRegistry(url, authorization, Optional.of(client));
+        return new SchemaRegistry(url, authorization, hasTokens, Optional.of(client));
     }
 
     /**
@@ -76,7 +80,7 @@ public final class SchemaRegistry {
             throw new IllegalArgumentException(
                     type.getSimpleName() + " is not supported. Use a record, a String or a boxed type such as Long");
         }
-        return new RegistryFormat<>(new Binding<>(client, new AvroLanguage(), type, DataType.of(type)));
+        return new RegistryFormat<>(new Binding<>(client, new AvroLanguage(), type, DataType.of(type), Set.of()));
     }
 
     /**
@@ -90,7 +94,7 @@ public final class SchemaRegistry {
         if (!type.isRecord() && !(type.isInterface() && type.isSealed())) {
             throw new IllegalArgumentException(type.getName() + " is not a record or a sealed interface");
         }
-        return new RegistryFormat<>(new Binding<>(client, new ProtobufLanguage(), type, DataType.of(type)));
+        return new RegistryFormat<>(new Binding<>(client, new ProtobufLanguage(), type, DataType.of(type), Set.of()));
     }
 
     @Override

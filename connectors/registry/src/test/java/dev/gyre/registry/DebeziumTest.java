@@ -179,6 +179,13 @@ class DebeziumTest {
     }
 
     @Test
+    void deletionThatHasNoValidRowNamesTheCause() {
+        record Draft(int id, UUID text) {}
+        assertThatThrownBy(() -> change(Draft.class, "shop.public.drafts", 2))
+                .hasMessageContainingAll("Invalid UUID", "only the key", "REPLICA IDENTITY FULL");
+    }
+
+    @Test
     void deletionWithoutItsOldRowHasOnlyItsKey() throws IOException {
         assertThat(change(Note.class, "shop.public.drafts", 2))
                 .isEqualTo(Change.delete(new Note(1, 0, "", Optional.empty())));

@@ -30,6 +30,7 @@ final class FakeRegistry implements AutoCloseable {
     /** The texts of the schemas, whose ids count from 1. */
     final List<String> schemas = new CopyOnWriteArrayList<>();
 
+    private final List<Integer> versions = new CopyOnWriteArrayList<>();
     private final HttpServer server;
 
     FakeRegistry() {
@@ -63,8 +64,19 @@ final class FakeRegistry implements AutoCloseable {
 
     int add(String language, String text) {
         schemas.add(text);
-        answers.put("/schemas/ids/" + schemas.size(), Map.of("schemaType", language, "schema", text));
+        answers.putIfAbsent("/schemas/ids/" + schemas.size(), Map.of("schemaType", language, "schema", text));
         return schemas.size();
+    }
+
+    /** Adds a schema as the next version of the subject {@code topic-value}, and returns its id. */
+    int addVersion(String language, String text, Map<String, ?> ruleSet) {
+        int id = add(language, text);
+        var description = Map.of("id", id, "schemaType", language, "schema", text, "ruleSet", ruleSet);
+        versions.add(id);
+        answers.put("/subjects/topic-value/versions", versions);
+        List.of("/schemas/ids/" + id, "/subjects/topic-value/versions/" + id, "/subjects/topic-value/versions/latest")
+                .forEach(path -> answers.put(path, description));
+        return id;
     }
 
     SchemaRegistry client() {

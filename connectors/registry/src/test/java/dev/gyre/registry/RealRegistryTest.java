@@ -94,7 +94,7 @@ class RealRegistryTest {
     void avroHasConfluentsWireFormatAndSubjects() {
         RegistryFormat<Order> orders = SchemaRegistry.at(url).avro(Order.class);
         var bytes = write(orders, "wire", new Order(-2, "ab"));
-        var client = new RegistryClient(url, Optional.empty(), Optional.empty());
+        var client = new RegistryClient(url, Optional.empty(), false, Optional.empty());
         assertThat(bytes)
                 .isEqualTo(framed(client.latest("wire-value").orElseThrow().id(), "03 04 6162"));
         assertThat(registry.avro(Long.class).keySerializer().serialize("wire", 1L))

@@ -131,7 +131,17 @@ class TroubleTest {
         }
         answers.release(100);
         awaitOrder(format.deserializer(), bytes);
-        assertThat(authorizations).as("the requests").hasSize(2);
+        assertThat(authorizations).as("the requests").hasSize(3);
+    }
+
+    @Test
+    void refusalOfCredentialsThatHaveWorkedIsTransient() {
+        var format = registry.basicAuth("user", "secret").avro(Order.class);
+        var bytes = write(format);
+        status = 401;
+        assertThatThrownBy(() -> write(format)).isInstanceOf(TransientFailure.class);
+        status = 200;
+        assertThat(write(format)).isEqualTo(bytes);
     }
 
     @Test
@@ -141,7 +151,8 @@ class TroubleTest {
                 .isInstanceOf(PermanentFailure.class)
                 .hasMessageContaining("Check the credentials");
         assertThatThrownBy(() -> write(registry.bearerToken(() -> "secret\n").avro(Order.class)))
-                .isInstanceOf(PermanentFailure.class);
+                .as("the next token may be valid")
+                .isInstanceOf(TransientFailure.class);
         assertThat(authorizations).containsExactly("Basic dXNlcjpzZWNyZXQ=", "Bearer secret");
         assertThatThrownBy(() -> write(registry.bearerToken(() -> "sec\nret").avro(Order.class)))
                 .hasRootCauseMessage("invalid token");

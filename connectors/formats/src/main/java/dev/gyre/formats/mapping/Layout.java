@@ -78,12 +78,17 @@ public sealed interface Layout {
      *
      * @param fields is called on demand, because a schema may contain itself
      * @param create takes one value for each field
+     * @param furtherFields those that other versions of the schema let a reader have. It is called only for a component without a field
      */
-    record Struct(List<String> names, Supplier<List<Field>> fields, Function<List<@Nullable Object>, Object> create)
+    record Struct(
+            List<String> names,
+            Supplier<List<Field>> fields,
+            Function<List<@Nullable Object>, Object> create,
+            Supplier<List<Field>> furtherFields)
             implements Layout {
         /** Creates the layout of a record that has no name. */
         public Struct(Supplier<List<Field>> fields, Function<List<@Nullable Object>, Object> create) {
-            this(List.of(), fields, create);
+            this(List.of(), fields, create, List::of);
         }
     }
 
@@ -103,6 +108,11 @@ public sealed interface Layout {
         /** Creates a field without aliases or defaults. */
         public Field(String name, Layout layout, Function<Object, @Nullable Object> get) {
             this(name, List.of(), layout, Optional.empty(), Optional.empty(), get);
+        }
+
+        /** Returns this field under another name, and without aliases. */
+        public Field renamed(String other) {
+            return new Field(other, List.of(), layout, fallback, implied, get);
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -53,9 +54,7 @@ final class ReadPlan {
                 yield value ->
                         Collections.unmodifiableMap(Mapping.each(stored.decode().apply(value), step));
             }
-            case Layout.Struct stored
-            when type instanceof DataType.Struct struct ->
-                struct(struct, stored.fields().get());
+            case Layout.Struct stored when type instanceof DataType.Struct struct -> struct(struct, stored);
             case Layout.Struct stored
             when type instanceof DataType.Variants variants ->
                 of(
@@ -133,9 +132,10 @@ final class ReadPlan {
         return value -> false;
     }
 
-    private static UnaryOperator<Object> struct(DataType.Struct struct, List<Layout.Field> fields) {
+    private static UnaryOperator<Object> struct(DataType.Struct struct, Layout.Struct layout) {
+        var fields = layout.fields().get();
         var components = struct.fields().stream()
-                .map(component -> component(struct, component, fields))
+                .map(component -> component(struct, component, fields, layout.furtherFields()))
                 .toList();
         return stored -> {
             @Nullable Object[] values = new Object[components.size()];
@@ -155,9 +155,12 @@ final class ReadPlan {
     }
 
     private static Function<Object, @Nullable Object> component(
-            DataType.Struct struct, DataType.Field component, List<Layout.Field> fields) {
+            DataType.Struct struct,
+            DataType.Field component,
+            List<Layout.Field> fields,
+            Supplier<List<Layout.Field>> furtherFields) {
         var where = struct.shape().type().getSimpleName() + "." + component.name();
-        var field = Mapping.fieldOf(component, fields);
+        var field = Mapping.fieldOf(component, fields).or(() -> Mapping.fieldOf(component, furtherFields.get()));
         if (field.isPresent()) {
             var get = field.get().get();
             var step = slot(where, component.slot(), field.get().layout());
