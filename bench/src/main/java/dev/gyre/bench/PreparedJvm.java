@@ -46,26 +46,31 @@ public record PreparedJvm(String jars, String cache, String optionsFile) impleme
     /**
      * Returns the JVM of a server that has only Gyre's own dependencies on its class path, as an application would. Its
      * cache is kept in the folder, and trained again when the classes or the options are newer.
+     *
+     * @param ownOptions the options that follow those for servers. The folder must be used with no others
      */
-    public static PreparedJvm ofServer(Path folder, List<String> requests, Class<?> main, List<String> arguments)
+    public static PreparedJvm ofServer(
+            Path folder, List<String> ownOptions, List<String> requests, Class<?> main, List<String> arguments)
             throws IOException, InterruptedException {
         var classPath = classPath().stream()
                 .filter(entry -> Files.isDirectory(entry)
                         || SERVER_JARS.matcher(entry.getFileName().toString()).lookingAt())
                 .toList();
+        var options = folder.resolve("server.options");
         var trained = folder.resolve("class-path");
         if (Files.exists(trained)
                 && !hasNewerFile(classPath, trained)
                 && !hasNewerFile(List.of(SERVER_OPTIONS), trained)) {
             return new PreparedJvm(
-                    Files.readString(trained), folder.resolve(CACHE).toString(), SERVER_OPTIONS.toString());
+                    Files.readString(trained), folder.resolve(CACHE).toString(), options.toString());
         }
         Scratch.delete(folder);
         var file = Files.write(Files.createDirectories(folder).resolve("requests.jsonl"), requests);
+        Files.writeString(options, Files.readString(SERVER_OPTIONS) + String.join("\n", ownOptions));
         var jvm = train(
                 folder,
                 classPath,
-                SERVER_OPTIONS,
+                options,
                 List.of("-D" + NetworkHost.TRAINING_PROPERTY + "=" + file),
                 main,
                 arguments);

@@ -94,7 +94,7 @@ final class ClusterRun {
 
     /**
      * Code that runs once per batch is called most often with one write outstanding, so a third of the time has that.
-     * Other shapes of requests share another third.
+     * Other shapes of requests share another third. A fixed rate takes paths of its own, and gets the last two thirds.
      */
     private void warmUp(List<Row> rows, Plan plan) throws IOException, InterruptedException {
         var third = plan.warmUp().dividedBy(3);
@@ -107,7 +107,11 @@ final class ClusterRun {
         }
         client.select(Shape.ONE_CLIENT);
         driver.closedLoop(1, third);
-        driver.closedLoop(WARM_UP_OUTSTANDING, others.isEmpty() ? third.multipliedBy(2) : third);
+        if (rows.contains(Row.SNAPSHOTS_RATE)) {
+            driver.fixedRate(plan.rate(), third.multipliedBy(2), () -> true);
+        } else {
+            driver.closedLoop(WARM_UP_OUTSTANDING, others.isEmpty() ? third.multipliedBy(2) : third);
+        }
     }
 
     private void measure(Row row, Plan plan) throws IOException, InterruptedException {

@@ -26,10 +26,20 @@ enum Application {
 
     /** Returns the JVM of a member, which is trained as the manual describes. */
     PreparedJvm prepare() throws IOException, InterruptedException {
-        var folder = Path.of("bench", "target", "caches", name().toLowerCase(Locale.ROOT));
+        return prepare("", List.of());
+    }
+
+    /** Returns the JVM with the collector that the manual recommends for a large state. */
+    PreparedJvm prepareForLargeState() throws IOException, InterruptedException {
+        return prepare("-large", List.of("-XX:-UseG1GC", "-XX:+UseZGC"));
+    }
+
+    private PreparedJvm prepare(String variant, List<String> options) throws IOException, InterruptedException {
+        var folder = Path.of("bench", "target", "caches", name().toLowerCase(Locale.ROOT) + variant);
         var unusedLayout = Layout.withFreePorts(folder.resolve("data"), List.of());
         return PreparedJvm.ofServer(
                 folder,
+                options,
                 trainingCommands(),
                 ReplicaNode.class,
                 ReplicaNode.arguments(this, 0, /* mayLead= */ true, unusedLayout));

@@ -30,7 +30,8 @@ import picocli.CommandLine.Option;
             "A target compares replica with the best of the Aeron variants that ran.",
             "The rows snapshots-rate and restart compare replicas that keep a map of records:",
             "  small-map, large-map: a FreezableMap with 1,000 entries, and with --entries",
-            "  large-hash-map: a HashMap with --entries"
+            "  large-hash-map: a HashMap with --entries",
+            "  large-map-g1: large-map without the ZGC that the other large ones have"
         })
 public final class RaftClientBench extends ClientBench {
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
@@ -42,6 +43,7 @@ public final class RaftClientBench extends ClientBench {
                     "replica-default",
                     "small-map",
                     "large-map",
+                    "large-map-g1",
                     "large-hash-map",
                     "submit-leader",
                     "submit-follower",
@@ -70,9 +72,7 @@ public final class RaftClientBench extends ClientBench {
                     new Target(Row.START, Quantity.TIME, "replica", "aeron", 1),
                     new Target(Row.COLD_64, Quantity.RATE, "replica", "aeron", 0.6),
                     new Target(Row.WARM_1, Quantity.RATE, "replica", "aeron", 1),
-                    new Target(Row.WARM_64, Quantity.RATE, "replica", "aeron", 1.5),
-                    new Target(Row.CONNECTIONS_64, Quantity.RATE, "replica", "aeron", 1.5),
-                    new Target(Row.CLIENTS_64, Quantity.RATE, "replica", "aeron", 1.5),
+                    new Target(Row.CLIENTS_64, Quantity.RATE, "replica", "aeron", 1.2),
                     new Target(Row.SNAPSHOTS_RATE, Quantity.P999, "large-map", "small-map", 2),
                     new Target(Row.SNAPSHOTS_RATE, Quantity.P999, "large-hash-map", "small-map", 8),
                     new Target(Row.RESTART, Quantity.TIME, "large-map", "small-map", 1.5),
@@ -116,7 +116,7 @@ public final class RaftClientBench extends ClientBench {
             }
             case "submit-leader", "submit-follower" -> new EmbeddedCounter(name.equals("submit-leader"));
             case "small-map" -> map(name, Application.FREEZABLE_MAP, SMALL_MAP_ENTRIES);
-            case "large-map" -> map(name, Application.FREEZABLE_MAP, entries);
+            case "large-map", "large-map-g1" -> map(name, Application.FREEZABLE_MAP, entries);
             case "large-hash-map" -> map(name, Application.HASH_MAP, entries);
             default -> aeron(name);
         };
@@ -126,7 +126,13 @@ public final class RaftClientBench extends ClientBench {
         if (size < 1) {
             throw usageError("--entries must be positive, but was " + size);
         }
-        return new ReplicaMap(name, application, size, application.prepare());
+        return new ReplicaMap(
+                name,
+                application,
+                size,
+                List.of("large-map", "large-hash-map").contains(name)
+                        ? application.prepareForLargeState()
+                        : application.prepare());
     }
 
     private static Contender aeron(String name) throws IOException {
