@@ -32,7 +32,7 @@ record AppFolder(Path root) {
             throw new IllegalArgumentException(
                     root + " has other files. Delete it, or choose another folder with --output=FOLDER");
         }
-        var folder = new AppFolder(root);
+        var folder = new AppFolder(root.toRealPath());
         write(root.resolve(MARK), new byte[0]);
         for (var part : List.of(folder.bin(), folder.lib(), folder.jvm())) {
             Files.createDirectories(part);

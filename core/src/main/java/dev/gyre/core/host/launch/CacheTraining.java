@@ -26,6 +26,9 @@ record CacheTraining(Recipe recipe, Recipe.Program program, List<Path> jars, Pat
     /** Whether a cache has method profiles. Otherwise a few requests load all classes. */
     private static final boolean HAS_PROFILES = Runtime.version().feature() >= 25;
 
+    /** Whether a cache may move with its jars. An older JDK would compare it with the jars at their first place. */
+    static final boolean IS_MOVABLE = HAS_PROFILES;
+
     /** The option that makes this JDK use a cache, without the file. */
     static final String USE_OPTION = HAS_PROFILES ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=";
 
@@ -78,7 +81,7 @@ record CacheTraining(Recipe recipe, Recipe.Program program, List<Path> jars, Pat
         lines.addAll(recipe.trainingArguments());
         lines.add(Files.readString(optionsFile));
         for (var jar : jars) {
-            lines.add(jar.getFileName() + " " + Files.size(jar) + " " + Files.getLastModifiedTime(jar));
+            lines.add(jar + " " + Files.size(jar) + " " + Files.getLastModifiedTime(jar));
         }
         if (program.requests().isPresent()) {
             lines.add(new String(Files.readAllBytes(program.requests().get()), UTF_8));

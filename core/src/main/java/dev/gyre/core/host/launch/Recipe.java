@@ -42,6 +42,8 @@ record Recipe(
         for (var word : words.subList(1, end)) {
             if (word.startsWith(OUTPUT)) {
                 folder = Path.of(word.substring(OUTPUT.length()));
+            } else if (word.equals("--output")) {
+                throw misuse("write " + OUTPUT + "FOLDER as one argument");
             } else if (word.startsWith("-")) {
                 options.add(word);
             } else {

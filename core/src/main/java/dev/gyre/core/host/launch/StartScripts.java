@@ -27,7 +27,7 @@ public final class StartScripts {
     private static final int EXIT_FAILED = 1;
     private static final int EXIT_USAGE = 2;
 
-    /** A cache belongs to one build of the JDK, which the file {@code release} identifies. */
+    /** A cache belongs to one build of the JDK, which the file {@code release} identifies. JDK 25 does not notice a newer jar. */
     private static final String SCRIPT = """
         #!/bin/sh
         # Starts a program with Gyre's JVM options. The build writes this file.
@@ -40,7 +40,8 @@ public final class StartScripts {
         java=${GYRE_JAVA:-$java}
         jvm=$app/jvm/%s
         set -- -cp %s %s "$@"
-        if [ -z "${GYRE_NO_CACHE:-}" ] && [ -f "$jvm.aot" ] && cmp -s "${java%%/bin/java}/release" "$app/jvm/release"; then
+        if [ -z "${GYRE_NO_CACHE:-}" ] && [ -f "$jvm.aot" ] && cmp -s "${java%%/bin/java}/release" "$app/jvm/release" &&
+            [ -z "$(find "$app/lib" -newer "$jvm.aot")" ]%s; then
             set -- "%s$jvm.aot" "$@"
         fi
         set -f # the options are split into words, but are not file patterns
@@ -91,6 +92,9 @@ public final class StartScripts {
         for (var program : recipe.programs()) {
             var optionsFile = folder.jvm().resolve(program.name() + ".options");
             AppFolder.write(optionsFile, options.getBytes(UTF_8));
+            if (!recipe.options().isEmpty()) {
+                requireValid(optionsFile, jdk);
+            }
             var cache = folder.jvm().resolve(program.name() + ".aot");
             var training = new CacheTraining(recipe, program, jars, optionsFile, cache);
             if (trains && (program.requests().isPresent() || recipe.profile() == Profile.SHORT)) {
@@ -98,14 +102,24 @@ public final class StartScripts {
             } else {
                 training.discard();
             }
-            var script = Files.writeString(folder.bin().resolve(program.name()), script(program, jdk, jars));
+            var script = Files.writeString(folder.bin().resolve(program.name()), script(folder, program, jdk, jars));
             if (!script.toFile().setExecutable(true, false)) {
                 throw new IOException("the file system does not let " + script + " be executable");
             }
         }
     }
 
-    private static String script(Recipe.Program program, Path jdk, List<Path> jars) {
+    private static void requireValid(Path optionsFile, Path jdk) throws IOException, InterruptedException {
+        var java = new ProcessBuilder(jdk.resolve("bin").resolve("java").toString(), "@" + optionsFile, "-version")
+                .redirectErrorStream(true)
+                .start();
+        var output = new String(java.getInputStream().readAllBytes(), UTF_8);
+        if (java.waitFor() != 0) {
+            throw new IllegalArgumentException("the JVM refuses the options: " + output.strip());
+        }
+    }
+
+    private static String script(AppFolder folder, Recipe.Program program, Path jdk, List<Path> jars) {
         var classPath = jars.stream()
                 .map(jar -> "\"$app\"" + quoted("/lib/" + jar.getFileName()))
                 .collect(Collectors.joining(":\\\n"));
@@ -114,6 +128,9 @@ public final class StartScripts {
                 quoted(program.name()),
                 classPath,
                 quoted(program.mainClass()),
+                CacheTraining.IS_MOVABLE
+                        ? ""
+                        : " && [ \"$app\" = " + quoted(folder.root().toString()) + " ]",
                 CacheTraining.USE_OPTION);
     }
 

@@ -22,6 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @DisabledOnOs(OS.WINDOWS)
 class StartScriptsTest {
+    private static final String CACHED = " Main source: shared objects file";
+
     @TempDir
     private Path temporary;
 
@@ -64,11 +66,29 @@ class StartScriptsTest {
         build(echo.formatted(1), option);
         build(echo.formatted(1), option);
         assertThat(progress.toString(UTF_8)).containsOnlyOnce("training the cache");
-        assertThat(run(app(), "x y", "*")).contains("1 a \"b\" \\ #c x y|*", " Main source: shared objects file");
+        assertThat(run(app(), "x y", "*")).contains("1 a \"b\" \\ #c x y|*", CACHED);
 
         build(echo.formatted(2), option);
+        assertThat(run(app())).contains("2 a \"b\"", CACHED);
+    }
+
+    @Test
+    void folderThatHasMovedNeverRunsTheCachedClassesOfAReplacedJar() throws Exception {
+        build("System.out.println(\"new code\");");
+        var newJar = Files.readAllBytes(app().resolve("lib/app.jar"));
+        build("System.out.println(\"old code\");");
         var moved = Files.move(app(), temporary.resolve("moved"));
-        assertThat(run(moved)).contains("2 a \"b\"", " Main source: shared objects file");
+        var output = run(moved);
+        assertThat(output).contains("old code");
+        assertThat(output.contains(CACHED)).isEqualTo(CacheTraining.IS_MOVABLE);
+
+        Files.write(moved.resolve("lib/app.jar"), newJar);
+        assertThat(run(moved)).contains("new code");
+    }
+
+    @Test
+    void misspeltOptionIsRefused() {
+        assertThatThrownBy(() -> build("", "-XX:+UseZGCC")).hasMessageContainingAll("refuses the options", "UseZGCC");
     }
 
     @Test
