@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.apache.avro.Conversions;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
@@ -118,8 +117,7 @@ final class AvroLayout {
             case MAP -> new Layout.MapOf(layout(schema.getValueType()), value -> (Map<?, ?>) value, entries -> entries);
             case RECORD ->
                 new Layout.Struct(
-                        Stream.concat(Stream.of(schema.getFullName()), schema.getAliases().stream())
-                                .toList(),
+                        resolution.namesOf(schema),
                         () -> schema.getFields().stream().map(this::field).toList(),
                         values -> record(schema, values),
                         () -> resolution.furtherFields(schema, this::field));

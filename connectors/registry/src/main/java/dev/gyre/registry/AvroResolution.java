@@ -4,7 +4,9 @@ import dev.gyre.formats.mapping.Layout;
 import dev.gyre.formats.mapping.Mapping;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -37,13 +39,29 @@ record AvroResolution(Schema root, ReaderSchemas<Schema> readers) {
                 .orElse(symbol -> symbol);
     }
 
+    /** Returns the full name of a record, its aliases, and the names of the given reader's records that have it as an alias. */
+    List<String> namesOf(Schema record) {
+        var named = new ArrayList<Schema>();
+        readers.given().ifPresent(reader -> addNamed(reader, named));
+        var renamed = named.stream().filter(type -> hasAlias(type, record)).map(Schema::getFullName);
+        return Stream.of(Stream.of(record.getFullName()), record.getAliases().stream(), renamed)
+                .flatMap(names -> names)
+                .toList();
+    }
+
+    private static boolean hasAlias(Schema reader, Schema written) {
+        return reader.getAliases().stream().map(Mapping::unqualified).anyMatch(written.getName()::equals);
+    }
+
     /** Returns the fields that readers have in addition to a record's, except for those on which they disagree. */
     List<Layout.Field> furtherFields(Schema record, Function<Schema.Field, Layout.Field> layoutOf) {
-        return readers.all().stream()
+        var all = readers.all().stream()
                 .flatMap(reader -> counterparts(record, reader))
                 .flatMap(reader -> reader.getFields().stream())
+                .toList();
+        return all.stream()
                 .filter(field -> record.getField(field.name()) == null)
-                .map(field -> originOf(field, record))
+                .map(field -> originOf(field, record, all))
                 .filter(origin -> origin.renamed.isPresent() || origin.field.hasDefaultValue())
                 .collect(Collectors.groupingBy(origin -> origin.field.name(), LinkedHashMap::new, Collectors.toList()))
                 .values()
@@ -55,10 +73,15 @@ record AvroResolution(Schema root, ReaderSchemas<Schema> readers) {
                 .toList();
     }
 
-    private static Origin originOf(Schema.Field field, Schema record) {
-        var renamed = record.getFields().stream()
-                .filter(written -> field.aliases().contains(written.name()))
-                .findFirst();
+    private static Origin originOf(Schema.Field field, Schema record, List<Schema.Field> all) {
+        var names = new LinkedHashSet<>(field.aliases());
+        for (var earlier : all.reversed()) { // a field may have been renamed several times
+            if (names.contains(earlier.name())) {
+                names.addAll(earlier.aliases());
+            }
+        }
+        var renamed =
+                names.stream().map(record::getField).filter(Objects::nonNull).findFirst();
         return new Origin(field, renamed, AvroLayout.fallback(field));
     }
 
@@ -82,8 +105,7 @@ record AvroResolution(Schema root, ReaderSchemas<Schema> readers) {
         addNamed(reader, named);
         return named.stream()
                 .filter(type -> type.getType() == written.getType())
-                .filter(type -> type.getName().equals(written.getName())
-                        || type.getAliases().stream().map(Mapping::unqualified).anyMatch(written.getName()::equals));
+                .filter(type -> type.getName().equals(written.getName()) || hasAlias(type, written));
     }
 
     private static void addNamed(Schema schema, List<Schema> named) {

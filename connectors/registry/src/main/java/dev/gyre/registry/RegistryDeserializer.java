@@ -62,7 +62,11 @@ final class RegistryDeserializer<T> implements Deserializer<T> {
             binding.registry().forget(id); // the registry may be repaired before the job is resumed
             throw new PermanentFailure(
                     topic,
-                    "has a record with " + reason + ". To pass such records to onError, call rejectingOtherSchemas()",
+                    "has a record with " + reason
+                            + (given.isPresent()
+                                    ? ""
+                                    : ". To use the defaults, aliases and numbers of one version, pass it to schema(…)")
+                            + ". To pass such records to onError, call rejectingOtherSchemas()",
                     e);
         } catch (PermanentFailure e) {
             binding.registry().forget(id);

@@ -32,7 +32,7 @@ class EvolutionTest {
     }
 
     private int add(String text) {
-        return server.addVersion(text.startsWith("{") ? "AVRO" : "PROTOBUF", text, Map.of());
+        return server.addVersion(text.startsWith("syntax") ? "PROTOBUF" : "AVRO", text, Map.of());
     }
 
     @Test
@@ -61,9 +61,22 @@ class EvolutionTest {
         var buyers =
                 "{'name': 'buyers', 'type': {'type': 'array', 'items': {'type': 'record', 'name': 'Buyer', 'fields': [%s]}}}";
         var old = framed(add(avro(buyers.formatted("{'name': 'login', 'type': 'string'}"))), "02 0261 00");
-        add(avro(buyers.formatted("{'name': 'name', 'aliases': ['login'], 'type': 'string'}")));
+        add(avro(buyers.formatted("{'name': 'user', 'aliases': ['login'], 'type': 'string'}")));
+        add(avro(buyers.formatted("{'name': 'name', 'aliases': ['user'], 'type': 'string'}")));
 
         assertThat(read(registry.avro(Order.class), old).buyers()).containsExactly(new Buyer(Optional.of("a")));
+    }
+
+    sealed interface Event {}
+
+    record Placed(long id) implements Event {}
+
+    @Test
+    void avroAliasOfTheGivenSchemaFindsARenamedRecord() {
+        var old = framed(add("[" + avro(ID) + "]"), "00 02");
+        var given = "[" + avro(ID).replace("\"Order\"", "\"Placed\", \"aliases\": [\"Order\"]") + "]";
+
+        assertThat(read(registry.avro(Event.class).schema(given), old)).isEqualTo(new Placed(1));
     }
 
     @Test
