@@ -65,7 +65,7 @@ class DeferredPutsTest {
                 long key = random.nextInt(3);
                 long entry = random.nextInt(4);
                 int operation = random.nextInt(100);
-                var value = step + "x".repeat(random.nextInt(10) == 0 ? 1 : 900);
+                var value = step + "x".repeat(random.nextInt(10) == 0 ? 1 : step % 7 == 0 ? 9_000 : 900);
                 for (var each : List.of(store, expected)) {
                     each.select(key, KeyHash.of(key));
                     switch (operation) {
@@ -73,6 +73,9 @@ class DeferredPutsTest {
                         case 1, 2, 3 -> each.remove(MAP, entry);
                         default -> each.put(MAP, entry, value);
                     }
+                }
+                if (random.nextInt(5) == 0) {
+                    store.trimCache();
                 }
                 assertThat(store.get(MAP, entry)).isEqualTo(expected.get(MAP, entry));
                 if (random.nextInt(10) == 0) {

@@ -1,5 +1,8 @@
 package dev.gyre.stream.disk;
 
+import java.util.HashMap;
+import java.util.Map;
+
 /**
  * The part of the heap that the caches of all key groups share. Each cache holds an allowance, and asks for another when it
  * has outgrown it. While there is room, allowances grow as they are needed, so that a few busy groups can use all of it.
@@ -21,6 +24,7 @@ public final class CacheBudget {
     private static final int RECORDS_DIVISOR = 6;
 
     private final long budgetBytes;
+    private final Map<Class<?>, Object> samples = new HashMap<>();
     private long filterBytes;
     private long grantedBytes;
     private int holders;
@@ -46,6 +50,11 @@ public final class CacheBudget {
         grantedBytes += granted;
         holders += granted > 0 ? 1 : 0;
         return granted;
+    }
+
+    /** Returns the one value of this class that all key groups keep to remember its type. One for each group could exceed the budget. */
+    synchronized Object sampleLike(Object value) {
+        return samples.computeIfAbsent(value.getClass(), type -> value);
     }
 
     synchronized void giveBack(long held) {

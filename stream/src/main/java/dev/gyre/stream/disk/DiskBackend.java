@@ -20,7 +20,7 @@ public record DiskBackend(RowStore database, CacheBudget budget, Types types, Ma
 
     @Override
     public StateBackend forGroup() {
-        return new OfGroup(new RowCache(database, budget, restored), new RowCodec(UNNAMED, types));
+        return new OfGroup(new RowCache(database, budget, restored), new RowCodec(UNNAMED, types, budget));
     }
 
     @Override
@@ -40,7 +40,7 @@ public record DiskBackend(RowStore database, CacheBudget budget, Types types, Ma
 
     /** Returns the {@linkplain StateBackend#recordsOnHeap limit} of any backend that has this budget. */
     public static int recordsOnHeap(Object sample, CacheBudget budget, Types types) {
-        long bytes = new RowCodec(UNNAMED, types).encode(out -> out.write(sample)).length;
+        long bytes = new RowCodec(UNNAMED, types, budget).encode(out -> out.write(sample)).length;
         return Math.clamp(budget.bytesForRecords() / (Row.HEAP_PER_BYTE * bytes), 0, Integer.MAX_VALUE);
     }
 

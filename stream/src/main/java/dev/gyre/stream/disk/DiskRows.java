@@ -176,6 +176,21 @@ public abstract class DiskRows<R extends KeyRow> implements GroupState {
         return cache.writeBack();
     }
 
+    @Override
+    public final void trimCache() {
+        cache.trim();
+    }
+
+    /** Lets the cache evict the rows that were used last. */
+    void unpin() {
+        current = null;
+    }
+
+    /** Returns the heap that this instance may keep in use outside the cache. */
+    long uncachedBytes() {
+        return 0;
+    }
+
     final @Nullable R current() {
         return current;
     }

@@ -181,7 +181,7 @@ final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore 
     }
 
     DiskStore(RowCache cache, StoreLayout layout) {
-        super(cache, new RowCodec(layout.operator(), layout.types()));
+        super(cache, new RowCodec(layout.operator(), layout.types(), cache.budget()));
         this.layout = layout;
         this.order = SortKeys.order(layout.types());
         this.observer = layout.observer(codec.keyTypes, codec.stateTypes);
@@ -377,6 +377,19 @@ final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore 
     long writeBack() {
         applyDeferred();
         return super.writeBack();
+    }
+
+    @Override
+    void unpin() {
+        applyDeferred();
+        selected = null;
+        pages.unpin();
+        super.unpin();
+    }
+
+    @Override
+    long uncachedBytes() {
+        return deferred.heapBytes();
     }
 
     private void applyDeferred() {

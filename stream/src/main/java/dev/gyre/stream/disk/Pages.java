@@ -126,6 +126,11 @@ final class Pages {
         return page;
     }
 
+    /** Ends the validity of the page that was used last. */
+    void unpin() {
+        current = null;
+    }
+
     /** Returns the first cell of a page, without decoding the others. */
     Cell peek(long number, Kind kind) {
         var page = cached.get(number);

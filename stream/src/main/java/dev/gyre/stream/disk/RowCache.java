@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * changes only once is serialized only once.
  */
 public final class RowCache {
+    /** The bytes by which an idle cache may exceed its allowance. That is enough for a page, which is likely to be used again. */
+    private static final int SLACK_BYTES = 16 << 10;
+
     private final CacheBudget budget;
     private final Map<Integer, RestoredRows> restored;
 
@@ -36,6 +39,9 @@ public final class RowCache {
     private long allowance;
     /** The estimated heap of the rows that are being read ahead. */
     private long reservedBytes;
+
+    /** Whether {@link #bytes} may have changed since the last {@link #trim}. */
+    private boolean hasChanged;
 
     /** The row to measure at the next access, when the function that changed it is done with it. */
     private @Nullable Row unmeasured;
@@ -121,6 +127,7 @@ public final class RowCache {
     }
 
     private void charge(Row row, long size) {
+        hasChanged = true;
         bytes += size - row.chargedBytes;
         row.chargedBytes = size;
     }
@@ -172,6 +179,27 @@ public final class RowCache {
                 NonInlinedCall.run(() -> evict(allowance / 2));
             }
         }
+    }
+
+    /**
+     * Brings the cache within its allowance between two batches. Otherwise each of a thousand key groups would keep the row that it
+     * has used last, however large that is.
+     */
+    void trim() {
+        if (unmeasured == null && !hasChanged) {
+            return;
+        }
+        makeRoom();
+        long held = bytes;
+        for (var member : members) {
+            held = Math.max(held, member.uncachedBytes());
+        }
+        if (held > allowance + SLACK_BYTES) {
+            members.forEach(DiskRows::unpin);
+            measure();
+            evict(allowance);
+        }
+        hasChanged = false;
     }
 
     private void evict(long targetBytes) {

@@ -31,13 +31,14 @@ final class RowCodec {
     private static final ThreadLocal<BytesOut> BUFFER = ThreadLocal.withInitial(BytesOut::new);
 
     final ObservedTypes keyTypes = ObservedTypes.ofKeys();
-    final ObservedTypes stateTypes = new ObservedTypes();
+    final ObservedTypes stateTypes;
 
     final Types types;
     private final String operator;
     private final DetachedCodec codec;
 
-    RowCodec(String operator, Types types) {
+    RowCodec(String operator, Types types, CacheBudget budget) {
+        this.stateTypes = new ObservedTypes(budget::sampleLike);
         this.operator = operator;
         this.types = types;
         this.codec = new DetachedCodec(types, "a key or value");

@@ -191,6 +191,9 @@ public final class HostedExchangeStage extends HostedStage {
     public boolean step(LongSupplier clock) {
         try {
             boolean isBusy = stage.processNext(clock);
+            if (isBusy && state.isOnDisk()) {
+                stage.trimCaches();
+            }
             state.checkHeap();
             return isBusy;
         } catch (RuntimeException e) {

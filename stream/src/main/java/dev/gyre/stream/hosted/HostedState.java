@@ -232,6 +232,10 @@ public final class HostedState {
         }
     }
 
+    boolean isOnDisk() {
+        return disk.isPresent();
+    }
+
     /** Fails the job if its state has exhausted the heap. This costs nothing unless there has been a garbage collection. */
     void checkHeap() {
         heap.check(this::operators);

@@ -294,6 +294,15 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
         return groups[group] == null ? sealed[group] : groups[group];
     }
 
+    /** {@linkplain GroupState#trimCache Trims} the caches of the groups. It must not be called while a record is processed. */
+    public final void trimCaches() {
+        for (var group : groups) {
+            if (group != null) {
+                group.trimCache();
+            }
+        }
+    }
+
     /** Returns the state of the hash's group if it is writable, or null if the caller has to use {@code own}. */
     protected final @Nullable G ifWritable(int hash) {
         return groups[hash >>> shift];

@@ -21,7 +21,7 @@ public final class BufferDebloater {
     private static final int MIN_WINDOW = 8;
 
     /** The heap that the records of one sender may take while they wait. */
-    private static final long MAX_WINDOW_BYTES = 8 << 20;
+    private static final long MAX_WINDOW_BYTES = 4 << 20;
 
     /** The estimated size of a record. It rises at once, and falls by an eighth with each batch. */
     private long recordBytes = 1;

@@ -221,6 +221,17 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
         return !backpressured.holds() && NonInlinedCall.get(() -> processNext(clock));
     }
 
+    /** Trims the caches of state on disk. This visits every key group, so it is not for state on the heap. */
+    public void trimCaches() {
+        try {
+            chain.keyedOperators().forEach(KeyedStateOperator::trimCaches);
+        } catch (InvariantViolation e) {
+            throw e;
+        } catch (Exception | Error e) {
+            throw chain.failure(name(), e);
+        }
+    }
+
     /** Processes one item or a part of one, whether or not the chain has room. Returns false if there is none. */
     public boolean processNext(LongSupplier clock) {
         var item = currentBatch != null ? currentBatch : currentWatermark != null ? currentWatermark : intake.poll();

@@ -71,10 +71,14 @@ public final class Stages {
     }
 
     /** Processes one item in each exchange stage, downstream first to make room. Returns whether there was any. */
-    public boolean processItems(LongSupplier clock) {
+    public boolean processItems(LongSupplier clock, boolean isStateOnDisk) {
         boolean any = false;
         for (int i = exchanges.size() - 1; i >= 0; i--) {
-            any |= exchanges.get(i).step(clock);
+            boolean hasWorked = exchanges.get(i).step(clock);
+            if (hasWorked && isStateOnDisk) {
+                exchanges.get(i).trimCaches();
+            }
+            any |= hasWorked;
         }
         return any;
     }

@@ -37,6 +37,9 @@ public interface GroupState {
     /** Releases what this state, or this frozen view, holds outside the heap. It is not used afterwards, but may be discarded again. */
     default void discard() {}
 
+    /** Shrinks the cache of state on disk if the rows that were used last are large. No slot of a table stays valid. */
+    default void trimCache() {}
+
     /** Returns an empty loader for the groups of this state's operator, or nothing if they are on the heap. */
     default Optional<KeyLoader> newKeyLoader() {
         return Optional.empty();

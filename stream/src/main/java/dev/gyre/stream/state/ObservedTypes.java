@@ -16,6 +16,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,10 @@ public final class ObservedTypes {
 
     private final boolean isOfKeys;
     private final Consumer<Object> listener;
+
+    /** Returns the object to keep as the sample of a value's class. */
+    private final UnaryOperator<Object> samples;
+
     private final Position root = new Position(0);
     /** Stands for all positions in keys beyond the limits, since every record class affects a key's hash. */
     private final Position beyondLimits = new Position(MAX_DEPTH);
@@ -54,10 +59,16 @@ public final class ObservedTypes {
 
     /** Creates an empty collector for values. */
     public ObservedTypes() {
-        this(false, value -> {});
+        this(value -> value);
     }
 
-    private ObservedTypes(boolean isOfKeys, Consumer<Object> listener) {
+    /** Creates an empty collector for values that keeps, in place of the first value of each class, what {@code samples} returns for it. */
+    public ObservedTypes(UnaryOperator<Object> samples) {
+        this(false, value -> {}, samples);
+    }
+
+    private ObservedTypes(boolean isOfKeys, Consumer<Object> listener, UnaryOperator<Object> samples) {
+        this.samples = samples;
         this.isOfKeys = isOfKeys;
         this.listener = listener;
     }
@@ -69,7 +80,7 @@ public final class ObservedTypes {
 
     /** Returns an empty collector for keys that also passes each key to {@code listener}. */
     public static ObservedTypes ofKeys(Consumer<Object> listener) {
-        return new ObservedTypes(true, listener);
+        return new ObservedTypes(true, listener, key -> key);
     }
 
     /** Records the classes in {@code value}. This is cheap if they are the same as those of the previous value. */
@@ -227,7 +238,7 @@ public final class ObservedTypes {
                     return each;
                 }
             }
-            var first = new Occurrence(value, depth);
+            var first = new Occurrence(samples.apply(value), depth);
             seen.add(first);
             occurrences.add(first);
             return first;

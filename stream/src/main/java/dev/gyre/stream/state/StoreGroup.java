@@ -38,6 +38,11 @@ public interface StoreGroup extends GroupState, IncrementalState {
     }
 
     @Override
+    default void trimCache() {
+        store().trimCache();
+    }
+
+    @Override
     default boolean hasFewChanges() {
         return store() instanceof IncrementalState tracking && tracking.hasFewChanges();
     }

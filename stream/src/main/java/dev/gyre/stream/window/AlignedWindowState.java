@@ -373,6 +373,11 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
     }
 
     @Override
+    public void trimCache() {
+        forEachPane(pane -> pane.table.trimCache());
+    }
+
+    @Override
     public void discard() {
         forEachPane(pane -> pane.table.discard());
     }

@@ -190,6 +190,12 @@ final class SlidingWindowState extends AlignedWindowState {
     }
 
     @Override
+    public void trimCache() {
+        super.trimCache();
+        store.trimCache();
+    }
+
+    @Override
     public void discard() {
         super.discard();
         store.discard();

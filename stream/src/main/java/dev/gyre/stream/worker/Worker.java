@@ -83,6 +83,7 @@ public final class Worker {
     private long version;
     private final InheritedCommittables inherited = new InheritedCommittables();
     private final boolean hasKeyedState;
+    private final boolean isStateOnDisk;
     /** The latest rescale, even if it has finished. */
     private @Nullable RescaleParticipant rescaling;
 
@@ -103,6 +104,7 @@ public final class Worker {
         this.output = output;
         this.transfers = new StateTransfers(generation, setup.snapshots().types(), output);
         this.channels = new ExchangeChannels(workerId, generation, output);
+        this.isStateOnDisk = plan.disk().isPresent();
         this.hasKeyedState = plan.stages().stream().anyMatch(stage -> stage.kind() != IntakeKind.LOCAL);
         // A joining worker routes by the assignment of the rescale's first portion.
         var schedule = setup.joining().map(this::schedule);
@@ -206,7 +208,7 @@ public final class Worker {
         // With slow functions a step has a single round, so sources are read in every few steps instead.
         boolean reads = steps % ROUNDS_PER_READ == 0;
         for (int round = 1; hasMore && !isLate && round <= ROUNDS_PER_STEP && !snapshots.isFresh(); round++) {
-            hasMore = NonInlinedCall.get(() -> stages.processItems(clock));
+            hasMore = NonInlinedCall.get(() -> stages.processItems(clock, isStateOnDisk));
             isLate = hasMore && clock.getAsLong() - nowNanos > STEP_NANOS;
             if (!hasMore || round % ROUNDS_PER_READ == 0 || (isLate && reads)) {
                 hasMore |= !backpressure.holdsSources() && NonInlinedCall.get(() -> stages.read(nowNanos, clock));

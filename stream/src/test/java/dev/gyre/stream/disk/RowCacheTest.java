@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.exchange.KeyHash;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,8 +38,27 @@ class RowCacheTest {
     }
 
     @Test
+    void idleGroupsDoNotKeepTheLargeRowsThatTheyHaveUsedLast() {
+        var backend = new DiskBackend(new MemoryStore(), new CacheBudget(1 << 20), TYPES, Map.of());
+        var tables = new ArrayList<DiskTable>();
+        var values = new ArrayList<WeakReference<String>>();
+        for (int group = 0; group < 100; group++) {
+            var table = (DiskTable) backend.newTable();
+            var value = group + "x".repeat(100_000);
+            values.add(new WeakReference<>(value));
+            table.put(1L, KeyHash.of(1L), value);
+            table.trimCache();
+            tables.add(table);
+        }
+        System.gc();
+        assertThat(values.stream().filter(value -> !value.refersTo(null)).count())
+                .isBetween(1L, 5L);
+        assertThat(tables.getLast().get(1L, KeyHash.of(1L))).isEqualTo(99 + "x".repeat(100_000));
+    }
+
+    @Test
     void pagesOfAQueueAreMergedAsItThinsOut() {
-        var codec = new RowCodec("test", TYPES);
+        var codec = new RowCodec("test", TYPES, new CacheBudget(0));
         var pages = new Pages(table(0).cache, codec, bytes -> {});
         var timers = new DiskTimers(0, pages, codec);
         LongStream.range(0, 6_400).forEach(time -> timers.add("key", KeyHash.of("key"), time, 0, null));

@@ -32,7 +32,7 @@ class BufferDebloaterTest {
     void largeRecordsShrinkTheWindowAtOnceAndSmallOnesRestoreIt() {
         inFlight.weigh(100);
         inFlight.weigh(1 << 17);
-        assertThat(inFlight.window(1, ExchangeOutlet.MAX_CREDIT)).isEqualTo(64);
+        assertThat(inFlight.window(1, ExchangeOutlet.MAX_CREDIT)).isEqualTo(32);
         for (int i = 0; i < 50; i++) {
             inFlight.weigh(100);
         }
