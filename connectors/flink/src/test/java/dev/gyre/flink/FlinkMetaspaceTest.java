@@ -55,7 +55,9 @@ class FlinkMetaspaceTest {
                     // A slot is reported as free before its job's threads and class loader have been released.
                     await("the unloading of all jobs' classes")
                             .atMost(PATIENCE)
-                            .until(() -> taskManager.reachableClassLoaders(ChildFirstClassLoader.class), Long.valueOf(0)::equals);
+                            .until(
+                                    () -> taskManager.reachableClassLoaders(ChildFirstClassLoader.class),
+                                    Long.valueOf(0)::equals);
                     used.put(count, taskManager.metaspaceBytes());
                     System.out.println("metaspace after " + count + " submissions: task manager " + used.get(count)
                             + ", job manager " + flink.jobManager().metaspaceBytes());

@@ -44,7 +44,8 @@ final class BucketPasses {
     boolean run(int index, Progress.Pass start, long needed, UnaryOperator<Progress> atEnd)
             throws SQLException, InterruptedException {
         var sender = catalog.sender(index).orElseThrow();
-        long bucketBytes = Math.max(1, Math.ceilDiv(bytesOf(index), RowEvent.BUCKETS));
+        int copies = start.kind() == RowEvent.Kind.REPLAY ? 2 : 1; // an update has the old row and the new one
+        long bucketBytes = Math.max(1, Math.ceilDiv(copies * bytesOf(index), RowEvent.BUCKETS));
         int width = Math.clamp(feed.portionBytes / bucketBytes, 1, RowEvent.BUCKETS);
         for (int next = start.nextBucket(); next < RowEvent.BUCKETS; next += width) {
             int from = next;

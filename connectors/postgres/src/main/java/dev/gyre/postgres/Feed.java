@@ -88,7 +88,7 @@ final class Feed {
 
     Feed(ReadAhead readAhead, Runnable onRoom, Position position, boolean hasBoundaries) {
         this.queue = readAhead.newQueue(onRoom);
-        this.portionBytes = readAhead.limitBytes();
+        this.portionBytes = readAhead.limitBytes() / 2; // by default, as much as the buffer of a sink
         this.position = position;
         this.hasBoundaries = hasBoundaries;
         this.isResumed = !position.isStart();

@@ -29,7 +29,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 class PortionsTest {
     record Page(int id, String body) {}
 
-    private static final int PORTION_BYTES = 1 << 20;
+    private static final int READ_AHEAD_BYTES = 2 << 20;
 
     private final TestDatabase database = TestDatabase.create();
     private final List<RowEvent> events = new ArrayList<>();
@@ -53,7 +53,7 @@ class PortionsTest {
     private long runUntilSnapshot(String version, RowEvent.Kind kind, Predicate<Position> isDone, boolean commits) {
         var table = new Selection("t", new RowType(Page.class), true, version);
         var capture = new Capture(database.url(), Map.of(), List.of(table), database.name(), false, Set.of());
-        var source = new CaptureSource<RowEvent>(capture, Envelope.Form.BARE, ReadAhead.ofBytes(PORTION_BYTES));
+        var source = new CaptureSource<RowEvent>(capture, Envelope.Form.BARE, ReadAhead.ofBytes(READ_AHEAD_BYTES));
         var out = new Output<RowEvent>() {
             @Override
             public void emit(RowEvent event) {
