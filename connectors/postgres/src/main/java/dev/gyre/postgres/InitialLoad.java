@@ -161,7 +161,10 @@ final class InitialLoad {
         feed.loadWarning = Optional.empty();
     }
 
-    /** Makes all commits so far durable, so that no crash takes back a loaded row, and returns a position after them. The transaction that does this becomes the anchor, if the log can show it. */
+    /**
+     * Makes all commits so far durable, so that no crash takes back a loaded row, and returns a position after them. The transaction
+     * that does this becomes the anchor, if the log can show it.
+     */
     private long flushLog(BackgroundThread self) throws SQLException, InterruptedException {
         Sql.run(control, "SET synchronous_commit = local");
         try {

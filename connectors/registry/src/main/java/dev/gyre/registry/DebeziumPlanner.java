@@ -17,11 +17,12 @@ record DebeziumPlanner(DataType row) implements SchemaLanguage.Planner {
     public UnaryOperator<Object> plan(Layout message, List<String> alternatives) {
         var operation = field(message, "op", DataType.of(String.class), "");
         var before = field(message, "before", row, LOG_OLD_ROWS);
+        var deleted = field(message, "before", row, "");
         var after = field(message, "after", row, "");
         return event -> switch ((String) operation.apply(event)) {
             case "c", "r" -> Change.insert(after.apply(event));
             case "u" -> Change.update(before.apply(event), after.apply(event));
-            case "d" -> deletion(before, event);
+            case "d" -> deletion(deleted, event);
             case "t" ->
                 throw new IllegalArgumentException(
                         "the table was truncated, and the event does not say which rows it had");
@@ -35,10 +36,8 @@ record DebeziumPlanner(DataType row) implements SchemaLanguage.Planner {
         try {
             return Change.delete(before.apply(event));
         } catch (IllegalArgumentException e) {
-            throw String.valueOf(e.getMessage()).endsWith(LOG_OLD_ROWS)
-                    ? e
-                    : new IllegalArgumentException(
-                            e.getMessage() + ". The deletion may have only the key of its row" + LOG_OLD_ROWS, e);
+            throw new IllegalArgumentException(
+                    e.getMessage() + ". The deletion may have only the key of its row" + LOG_OLD_ROWS, e);
         }
     }
 

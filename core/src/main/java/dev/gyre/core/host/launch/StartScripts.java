@@ -16,10 +16,10 @@ import java.util.stream.Collectors;
 /**
  * A build step that turns its own class path into a folder of start scripts, with Gyre's JVM options and trained caches.
  *
- * <pre>{@code
- * java -cp <the project's class path> dev.gyre.core.host.launch.StartScripts server app.Counter=requests.jsonl
+ * <pre>
+ * java -cp CLASS_PATH dev.gyre.core.host.launch.StartScripts server app.Counter=requests.jsonl
  * target/app/bin/Counter --node n0 --peers n0=localhost:7000 --data-dir data
- * }</pre>
+ * </pre>
  *
  * <p>The name of this class and its arguments are part of Gyre's interface; see {@code docs/guide/fast-start.md}.
  */
