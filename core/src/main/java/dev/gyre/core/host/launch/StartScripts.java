@@ -27,27 +27,6 @@ public final class StartScripts {
     private static final int EXIT_FAILED = 1;
     private static final int EXIT_USAGE = 2;
 
-    /** A cache belongs to one build of the JDK, which the file {@code release} identifies. JDK 25 does not notice a newer jar. */
-    private static final String SCRIPT = """
-        #!/bin/sh
-        # Starts a program with Gyre's JVM options. The build writes this file.
-        # GYRE_JAVA selects another JDK's bin/java, and GYRE_JAVA_OPTIONS adds options.
-        self=$0
-        [ ! -L "$self" ] || self=$(readlink -f -- "$self")
-        app=$(CDPATH= cd -- "$(dirname -- "$self")/.." && pwd -P) || exit 1
-        java=%s
-        [ -x "$java" ] || java=$(command -v "${JAVA_HOME:+$JAVA_HOME/bin/}java") || java=java
-        java=${GYRE_JAVA:-$java}
-        jvm=$app/jvm/%s
-        set -- -cp %s %s "$@"
-        if [ -z "${GYRE_NO_CACHE:-}" ] && [ -f "$jvm.aot" ] && cmp -s "${java%%/bin/java}/release" "$app/jvm/release" &&
-            [ -z "$(find "$app/lib" -newer "$jvm.aot")" ]%s; then
-            set -- "%s$jvm.aot" "$@"
-        fi
-        set -f # the options are split into words, but are not file patterns
-        exec "$java" "@$jvm.options" ${GYRE_JAVA_OPTIONS:-} "$@"
-        """;
-
     private final Recipe recipe;
     private final PrintStream progress;
 
@@ -119,19 +98,38 @@ public final class StartScripts {
         }
     }
 
+    /** Returns a script. A cache belongs to one build of the JDK, which the file {@code release} identifies. JDK 25 does not notice a newer jar. */
     private static String script(AppFolder folder, Recipe.Program program, Path jdk, List<Path> jars) {
         var classPath = jars.stream()
                 .map(jar -> "\"$app\"" + quoted("/lib/" + jar.getFileName()))
                 .collect(Collectors.joining(":\\\n"));
-        return SCRIPT.formatted(
-                quoted(jdk.resolve("bin").resolve("java").toString()),
-                quoted(program.name()),
-                classPath,
-                quoted(program.mainClass()),
-                CacheTraining.IS_MOVABLE
-                        ? ""
-                        : " && [ \"$app\" = " + quoted(folder.root().toString()) + " ]",
-                CacheTraining.USE_OPTION);
+        return """
+            #!/bin/sh
+            # Starts a program with Gyre's JVM options. The build writes this file.
+            # GYRE_JAVA selects another JDK's bin/java, and GYRE_JAVA_OPTIONS adds options.
+            self=$0
+            [ ! -L "$self" ] || self=$(readlink -f -- "$self")
+            app=$(CDPATH= cd -- "$(dirname -- "$self")/.." && pwd -P) || exit 1
+            java=%s
+            [ -x "$java" ] || java=$(command -v "${JAVA_HOME:+$JAVA_HOME/bin/}java") || java=java
+            java=${GYRE_JAVA:-$java}
+            jvm=$app/jvm/%s
+            set -- -cp %s %s "$@"
+            if [ -z "${GYRE_NO_CACHE:-}" ] && [ -f "$jvm.aot" ] && cmp -s "${java%%/bin/java}/release" "$app/jvm/release" &&
+                [ -z "$(find "$app/lib" -newer "$jvm.aot")" ]%s; then
+                set -- "%s$jvm.aot" "$@"
+            fi
+            set -f # the options are split into words, but are not file patterns
+            exec "$java" "@$jvm.options" ${GYRE_JAVA_OPTIONS:-} "$@"
+            """.formatted(
+                        quoted(jdk.resolve("bin").resolve("java").toString()),
+                        quoted(program.name()),
+                        classPath,
+                        quoted(program.mainClass()),
+                        CacheTraining.IS_MOVABLE
+                                ? ""
+                                : " && [ \"$app\" = " + quoted(folder.root().toString()) + " ]",
+                        CacheTraining.USE_OPTION);
     }
 
     private static String quoted(String word) {
