@@ -64,7 +64,7 @@ final class StreamMutants {
                             1,
                             "consumed records do not return their credit",
                             "transport/ExchangeChannels",
-                            "send(sender, new Frame.Credit(generation, edge, more));",
+                            "send(sender, new Frame.Credit(generation, edge, records));",
                             ""),
                     new Mutant(
                             4,
