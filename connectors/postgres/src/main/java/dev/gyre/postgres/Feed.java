@@ -25,7 +25,7 @@ final class Feed {
     /** The time between two measurements of the slot while the reader does something else. */
     private static final Duration MEASURE_INTERVAL = Duration.ofSeconds(1);
 
-    /** The age from which a measurement no longer counts. */
+    /** The age above which a measurement is stale. */
     static final Duration STALE = Duration.ofSeconds(10);
 
     /** A way to wait on the background thread. */

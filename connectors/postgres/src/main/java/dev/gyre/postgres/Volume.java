@@ -9,7 +9,7 @@ package dev.gyre.postgres;
 record Volume(long rows, long bytes, long loadedRows, long loadedBytes) {
     static final Volume EMPTY = new Volume(0, 0, 0, 0);
 
-    /** What a row takes in a sink besides its text. */
+    /** The estimated overhead of a row in a sink, in bytes. */
     private static final int ROW_BYTES = 100;
 
     Volume afterLoading(long textBytes) {
