@@ -2,6 +2,7 @@ package dev.gyre.bench.stateful;
 
 import dev.gyre.bench.AbstractBenchCommand;
 import dev.gyre.bench.ChildJvm;
+import dev.gyre.bench.PreparedJvm;
 import dev.gyre.bench.Scratch;
 import dev.gyre.bench.nexmark.queries.Query;
 import dev.gyre.bench.stateful.engine.Engine;
@@ -15,10 +16,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -41,6 +40,19 @@ public final class StatefulBench extends AbstractBenchCommand {
         TABLES,
         DISK
     }
+
+    enum TableRow {
+        HEAP,
+        COMBINED,
+        LOOP,
+        ROCKSDB
+    }
+
+    @Option(
+            names = "--tables",
+            split = ",",
+            description = "Rows of the job on tables: heap, combined, loop, rocksdb (default: all).")
+    private Set<TableRow> tableRows = EnumSet.allOf(TableRow.class);
 
     @Option(names = "--only", split = ",", description = "Parts to run: nexmark, tables, disk (default: all).")
     private Set<Part> parts = EnumSet.allOf(Part.class);
@@ -83,10 +95,12 @@ public final class StatefulBench extends AbstractBenchCommand {
     @Option(names = "--workers", description = "Parallelism (default: the number of processors).")
     private int workers = Runtime.getRuntime().availableProcessors();
 
-    @Option(names = "--snapshot-seconds", description = "Pause between two snapshots (default: 10, or 5 for tables).")
-    private @Nullable Integer snapshotSeconds;
+    @Option(
+            names = "--snapshot-seconds",
+            description = "Pause between two snapshots (default: ${DEFAULT-VALUE}, as in a job).")
+    private int snapshotSeconds = 1;
 
-    @Option(names = "--jvm", paramLabel = "OPTION", description = "Further options of each JVM (default: none).")
+    @Option(names = "--jvm", paramLabel = "OPTION", description = "Options of each JVM, after those of job.options.")
     private List<String> options = List.of();
 
     /** Runs the benchmark. */
@@ -96,7 +110,7 @@ public final class StatefulBench extends AbstractBenchCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (LongStream.of(events, tableEvents, keys, updates, nativeMib, workers, snapshotSeconds(Part.TABLES))
+        if (LongStream.of(events, tableEvents, keys, updates, nativeMib, workers, snapshotSeconds)
                 .anyMatch(value -> value < 1)) {
             throw usageError(
                     "--events, --table-events, --keys, --updates, --native-mib, --workers and --snapshot-seconds"
@@ -108,8 +122,7 @@ public final class StatefulBench extends AbstractBenchCommand {
             System.out.println("\"finish\" is the part of the seconds after the last input, with the final snapshot");
             if (parts.contains(Part.NEXMARK)) {
                 System.out.printf("%nNexmark on a heap of %s%n", nexmarkHeap);
-                isCorrect &= compare(
-                        Part.NEXMARK, queries.stream().map(this::workload).toList(), nexmarkHeap, scratch);
+                isCorrect &= compare(queries.stream().map(this::workload).toList(), nexmarkHeap, scratch);
             }
             if (parts.contains(Part.TABLES)) {
                 isCorrect &= compareTables(scratch);
@@ -118,8 +131,7 @@ public final class StatefulBench extends AbstractBenchCommand {
                 System.out.printf(
                         "%n%.2f GB of state in RocksDB with %d MiB, and a heap of %s%n",
                         (double) keys * LargeState.VALUE_BYTES / 1e9, nativeMib, diskHeap);
-                isCorrect &= compare(
-                        Part.DISK, List.of(new Workload.OnDisk(new LargeState(keys, updates))), diskHeap, scratch);
+                isCorrect &= compare(List.of(new Workload.OnDisk(new LargeState(keys, updates))), diskHeap, scratch);
             }
         }
         return isCorrect ? 0 : 1;
@@ -137,12 +149,9 @@ public final class StatefulBench extends AbstractBenchCommand {
         return new Workload.Nexmark(query, factor * events);
     }
 
-    private int snapshotSeconds(Part part) {
-        return Objects.requireNonNullElse(snapshotSeconds, part == Part.TABLES ? 5 : 10);
-    }
-
     private List<String> jvmOptions(String heap) {
-        var all = new ArrayList<>(List.of("-Xms" + heap, "-Xmx" + heap, "-XX:+AlwaysPreTouch"));
+        var all = new ArrayList<>(
+                List.of("@" + PreparedJvm.JOB_OPTIONS, "-Xms" + heap, "-Xmx" + heap, "-XX:+AlwaysPreTouch"));
         all.add("-XX:+ExitOnOutOfMemoryError");
         all.addAll(options);
         return all;
@@ -150,14 +159,25 @@ public final class StatefulBench extends AbstractBenchCommand {
 
     private boolean compareTables(Scratch scratch) throws IOException, InterruptedException {
         var large = new Shop(ACCOUNTS, HEAP_FACTOR * tableEvents);
-        System.out.printf("%nTables on a heap of %s%n", nexmarkHeap);
-        List<Workload> onHeap = List.of(
-                new Workload.Tables(large, Storage.HEAP, false), new Workload.Tables(large, Storage.HEAP, true));
-        boolean isCorrect = compare(Part.TABLES, onHeap, nexmarkHeap, scratch);
-        isCorrect &= measurePlainLoop(large);
-        System.out.printf("%nTables in RocksDB with %d MiB, and a heap of %s%n", nativeMib, diskHeap);
-        var onDisk = new Workload.Tables(new Shop(ACCOUNTS, tableEvents), Storage.ROCKSDB, false);
-        return compare(Part.TABLES, List.of(onDisk), diskHeap, scratch) && isCorrect;
+        var onHeap = tableRows.stream()
+                .filter(row -> row == TableRow.HEAP || row == TableRow.COMBINED)
+                .sorted()
+                .<Workload>map(row -> new Workload.Tables(large, Storage.HEAP, row == TableRow.COMBINED))
+                .toList();
+        boolean isCorrect = true;
+        if (!onHeap.isEmpty()) {
+            System.out.printf("%nTables on a heap of %s%n", nexmarkHeap);
+            isCorrect &= compare(onHeap, nexmarkHeap, scratch);
+        }
+        if (tableRows.contains(TableRow.LOOP)) {
+            isCorrect &= measurePlainLoop(large);
+        }
+        if (tableRows.contains(TableRow.ROCKSDB)) {
+            System.out.printf("%nTables in RocksDB with %d MiB, and a heap of %s%n", nativeMib, diskHeap);
+            var onDisk = new Workload.Tables(new Shop(ACCOUNTS, tableEvents), Storage.ROCKSDB, false);
+            isCorrect &= compare(List.of(onDisk), diskHeap, scratch);
+        }
+        return isCorrect;
     }
 
     /** Prints the cost of the plain loop, and returns whether it has run to its end. */
@@ -171,10 +191,10 @@ public final class StatefulBench extends AbstractBenchCommand {
         return !spans.isEmpty();
     }
 
-    private boolean compare(Part part, List<Workload> workloads, String heap, Scratch scratch)
+    private boolean compare(List<Workload> workloads, String heap, Scratch scratch)
             throws IOException, InterruptedException {
-        System.out.printf("%d s between snapshots%n", snapshotSeconds(part));
-        var setup = new Engine.Setup(workers, Duration.ofSeconds(snapshotSeconds(part)), nativeMib << 20);
+        System.out.printf("%d s between snapshots%n", snapshotSeconds);
+        var setup = new Engine.Setup(workers, Duration.ofSeconds(snapshotSeconds), nativeMib << 20);
         var ordered = contenders.stream().sorted().toList();
         var comparison = new Comparison(ordered, workloads, System.out);
         comparison.printHeader();

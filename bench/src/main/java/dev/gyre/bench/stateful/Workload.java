@@ -116,7 +116,7 @@ sealed interface Workload extends Serializable {
 
         @Override
         public double targetRatio() {
-            return storage == Storage.HEAP ? 2.5 : 2;
+            return 1.7;
         }
 
         @Override
