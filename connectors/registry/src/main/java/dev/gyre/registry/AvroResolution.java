@@ -53,7 +53,7 @@ record AvroResolution(Schema root, ReaderSchemas<Schema> readers) {
         return reader.getAliases().stream().map(Mapping::unqualified).anyMatch(written.getName()::equals);
     }
 
-    /** Returns the fields that readers have in addition to a record's, except for those on which they disagree. */
+    /** Returns the fields that readers have in addition to a record's, except for those on whose default they disagree. */
     List<Layout.Field> furtherFields(Schema record, Function<Schema.Field, Layout.Field> layoutOf) {
         var all = readers.all().stream()
                 .flatMap(reader -> counterparts(record, reader))
@@ -66,11 +66,27 @@ record AvroResolution(Schema root, ReaderSchemas<Schema> readers) {
                 .collect(Collectors.groupingBy(origin -> origin.field.name(), LinkedHashMap::new, Collectors.toList()))
                 .values()
                 .stream()
-                .filter(alike -> alike.stream().map(Origin::describe).distinct().count() == 1)
-                .map(List::getLast)
-                .filter(origin -> origin.renamed.isPresent() || origin.fallback.isPresent())
-                .map(origin -> layout(origin, layoutOf))
+                .flatMap(alike -> reconcile(alike, layoutOf).stream())
                 .toList();
+    }
+
+    /** Returns the field that several versions have. An alias counts even if a later version no longer lists it. */
+    private Optional<Layout.Field> reconcile(List<Origin> alike, Function<Schema.Field, Layout.Field> layoutOf) {
+        var renamed =
+                alike.stream().filter(origin -> origin.renamed.isPresent()).toList();
+        var origins = renamed.isEmpty() ? alike : renamed;
+        var sources = origins.stream().map(Origin::describe).distinct().toList();
+        var last = origins.getLast();
+        if (sources.size() == 1) {
+            return Optional.of(last)
+                    .filter(origin -> origin.renamed.isPresent() || origin.fallback.isPresent())
+                    .map(origin -> layout(origin, layoutOf));
+        }
+        var ambiguous = new Layout.Unsupported(
+                "the new name of " + String.join(" or ", sources) + ", depending on the version");
+        return renamed.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Layout.Field(last.field.name(), ambiguous, any -> null));
     }
 
     private static Origin originOf(Schema.Field field, Schema record, List<Schema.Field> all) {

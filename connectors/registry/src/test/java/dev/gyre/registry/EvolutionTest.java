@@ -67,6 +67,20 @@ class EvolutionTest {
         assertThat(read(registry.avro(Order.class), old).buyers()).containsExactly(new Buyer(Optional.of("a")));
     }
 
+    @Test
+    void avroAliasCountsAfterItIsDroppedAndIsRefusedIfVersionsContradictEachOther() {
+        record Order(Optional<String> name) {}
+        var old = framed(add(avro("{'name': 'a', 'type': 'string'}, {'name': 'b', 'type': 'string'}")), "0261 0262");
+        add(avro("{'name': 'name', 'aliases': ['a'], 'type': 'string'}"));
+        add(avro("{'name': 'name', 'type': 'string', 'default': ''}"));
+
+        assertThat(read(registry.avro(Order.class), old)).isEqualTo(new Order(Optional.of("a")));
+
+        add(avro("{'name': 'name', 'aliases': ['b'], 'type': 'string'}"));
+        assertThatThrownBy(() -> read(server.client().avro(Order.class), old))
+                .hasMessageContainingAll("Order.name", "the new name of a or b");
+    }
+
     sealed interface Event {}
 
     record Placed(long id) implements Event {}
