@@ -204,6 +204,17 @@ class SimpleJsonTest {
         assertThat(written).isBetween(450, 900);
     }
 
+    @Test
+    void unpairedSurrogateIsWrittenAsAnEscape() {
+        record Cut(String text) {}
+        var cut = new Cut("\ude00a\ud83d\ude00\ud83d");
+        var expected = "{\"text\":\"\\uDE00a\ud83d\ude00\\uD83D\"}";
+
+        assertThat(JsonLines.of(Cut.class).line(cut)).isEqualTo(expected);
+        assertThat(new String(JsonLines.of(Cut.class).newEncoder().encode(cut), UTF_8))
+                .isEqualTo(expected + "\n");
+    }
+
     record Renamed(@JsonProperty("n") int number) {}
 
     record Aliased(@JsonAlias("n") int number) {}
