@@ -163,13 +163,16 @@ class NodeLeadTest {
     void leasesDoNotOverlapAndDeposedTasksAreFenced() {
         var successions = new AtomicInteger();
         var applied = new AtomicInteger();
-        Seeds.of(12, 200).forEachInParallel(seed -> {
+        var seeds = Seeds.of(12, 200);
+        seeds.forEachInParallel(seed -> {
             var trial = underAllFaults(seed, true);
             successions.addAndGet(trial.checkedSuccessions);
             applied.addAndGet(trial.applied);
         });
-        assertThat(successions).hasPositiveValue();
-        assertThat(applied).hasPositiveValue();
+        if (seeds.count() > 1) { // the faults of a single seed may spare the leader
+            assertThat(successions).hasPositiveValue();
+            assertThat(applied).hasPositiveValue();
+        }
     }
 
     @Test

@@ -282,7 +282,7 @@ final class JobLifeRun {
     }
 
     private void resumeCompleted(Runnable then) {
-        world.readOn();
+        world.readOn(deployments.accepted());
         ask(Request.Resume::new, then);
     }
 

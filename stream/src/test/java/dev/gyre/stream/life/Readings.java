@@ -15,7 +15,8 @@ import java.util.Random;
  * Timestamps rise, except those of stragglers.
  *
  * <p>The end of the input fires the open windows, and further records for them would start a second result. After an
- * end, no reading therefore falls into such a window.
+ * end, no reading therefore falls into such a window, nor into one that only the faster partition has closed, because
+ * windows continue from the slower one.
  */
 final class Readings implements Source<Reading> {
     static final int PARTITIONS = 2;
@@ -35,7 +36,7 @@ final class Readings implements Source<Reading> {
 
     private final Random random;
     private final List<Reading> all = new ArrayList<>();
-    /** The highest timestamp at each end of the input. */
+    /** The highest timestamp at each end of the input, and that less each lateness with which it may have closed windows. */
     private final List<Long> ends = new ArrayList<>();
 
     private long latest;
@@ -85,9 +86,11 @@ final class Readings implements Source<Reading> {
         isOpen = false;
     }
 
-    /** Lets the input grow again, for a job that has completed. */
-    void readOn() {
-        ends.add(all.stream().mapToLong(Reading::time).max().orElse(0));
+    /** Lets the input grow again, for a job that has completed after running as the given versions. */
+    void readOn(List<Version> versions) {
+        long highest = all.stream().mapToLong(Reading::time).max().orElse(0);
+        ends.add(highest);
+        versions.forEach(version -> ends.add(highest - version.settings().getOrDefault(Version.Setting.LATENESS, 0)));
         latest += BREAK_NANOS;
         isOpen = true;
     }

@@ -1,6 +1,7 @@
 package dev.gyre.stream.life;
 
 import dev.gyre.stream.snapshot.MemorySnapshots;
+import java.util.List;
 
 /** The state that outlives all nodes of a job. */
 final class World {
@@ -21,10 +22,10 @@ final class World {
         readings.end();
     }
 
-    /** Reopens the input, for a job that has completed. */
-    void readOn() {
+    /** Reopens the input, for a job that has completed after running as the given versions. */
+    void readOn(List<Version> versions) {
         input.readOn();
-        readings.readOn();
+        readings.readOn(versions);
     }
 
     /** Makes a function of the job throw at its next record. */

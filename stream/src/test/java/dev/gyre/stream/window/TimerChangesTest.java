@@ -17,6 +17,7 @@ import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Sweep;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -98,7 +99,7 @@ class TimerChangesTest {
     @Test
     @Sweep
     void changesAreSmallAndRestoreTheState() {
-        Seeds.of(30, 300).pinned(161).forEachRandom(TimerChangesTest::run);
+        Seeds.of(30, 300).pinned(161, 715406689).forEachRandom(TimerChangesTest::run);
     }
 
     @Test
@@ -132,14 +133,24 @@ class TimerChangesTest {
         for (int snapshot = 0; snapshot < 8; snapshot++) {
             time += 1 + random.nextInt(10);
             original.watermark(time); // a few keys expire
+            var changed = new HashSet<Long>();
+            var added = new HashSet<Long>();
             for (int i = random.nextInt(10); i > 0; i--) {
                 long key = random.nextInt(KEYS / 4);
                 boolean keeps = random.nextInt(3) > 0;
                 long entries = original.stateEntries();
                 original.record(key, KeyHash.of(key), keeps, time + 1);
-                if (keeps || original.stateEntries() < entries) { // to forget an unknown key is no change
-                    lastChange[KeyHash.of(key) >>> Assignment.shiftOf(GROUPS)] = time;
+                if (original.stateEntries() > entries) {
+                    added.add(key);
+                } else if (added.contains(key) && !keeps) {
+                    added.remove(key); // to forget a key that no snapshot has seen is no change
+                } else if (!added.contains(key) && (keeps || original.stateEntries() < entries)) {
+                    changed.add(key);
                 }
+            }
+            changed.addAll(added);
+            for (long key : changed) {
+                lastChange[KeyHash.of(key) >>> Assignment.shiftOf(GROUPS)] = time;
             }
             assertThat(sections.save(original)).isLessThan(whole / 10);
         }
