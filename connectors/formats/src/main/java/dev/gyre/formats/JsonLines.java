@@ -178,9 +178,6 @@ public final class JsonLines<T> implements FileFormat<T>, OutputFormat<T> {
         if (failure instanceof JsonEOFException || failure.getCause() instanceof JsonEOFException) {
             return "the line ends within a JSON value; each value must be complete and on one line";
         }
-        if (String.valueOf(failure.getOriginalMessage()).startsWith("Trailing token")) {
-            return "the line has more than one JSON value; write each on a line of its own";
-        }
         if (!field.isEmpty()) {
             return "field \"" + field + "\": " + StrictJson.reason(failure);
         }

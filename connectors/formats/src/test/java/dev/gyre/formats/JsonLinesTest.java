@@ -59,7 +59,7 @@ class JsonLinesTest {
                     {"id":1,"at":1706776200000,"parts":[]}                   | a number has no unit
                     {"id":1,"at":"1970-01-01T00:00:00Z","parts":[],"paid":2} | field "paid"
                     {"id":1,"id":2,"at":"1970-01-01T00:00:00Z","parts":[]}   | Duplicate field 'id'
-                    {"id":1,"at":"1970-01-01T00:00:00Z","parts":[]} {}       | more than one JSON value
+                    {"id":1,"at":"1970-01-01T00:00:00Z","parts":[]} {}       | Trailing token
                     {"id":1,"parts":[                                        | must be complete and on one line
                     [{"id":1}]                                               | JSON array
                     null                                                     | the line is null
