@@ -43,6 +43,7 @@ module dev.gyre.core {
     exports dev.gyre.core.codec to
             dev.gyre.admin,
             dev.gyre.formats,
+            dev.gyre.jdbc,
             dev.gyre.net,
             dev.gyre.raft,
             dev.gyre.replica,

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
+import dev.gyre.core.codec.Utf8;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.io.FileFormat;
 import dev.gyre.stream.io.OutputFormat;
@@ -178,6 +179,9 @@ public final class JsonLines<T> implements FileFormat<T>, OutputFormat<T> {
         if (failure instanceof JsonEOFException || failure.getCause() instanceof JsonEOFException) {
             return "the line ends within a JSON value; each value must be complete and on one line";
         }
+        if (StrictJson.isAfterFirstValue(failure)) {
+            return "further text follows the JSON value; write one value per line, without commas between them";
+        }
         if (!field.isEmpty()) {
             return "field \"" + field + "\": " + StrictJson.reason(failure);
         }
@@ -220,27 +224,9 @@ public final class JsonLines<T> implements FileFormat<T>, OutputFormat<T> {
         return bytes == null ? writeWithJackson(record) : new String(bytes, 0, bytes.length - 1, UTF_8);
     }
 
-    /** Returns the same JSON in a form that UTF-8 can hold. Such a surrogate is what remains of an emoji that was cut in two. */
-    private static String escapeUnpairedSurrogates(String json) {
-        StringBuilder escaped = null;
-        int copied = 0;
-        for (int at = 0; at < json.length(); ) {
-            int point = json.codePointAt(at);
-            if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
-                escaped = escaped == null ? new StringBuilder() : escaped;
-                escaped.append(json, copied, at).append("\\u%04X".formatted(point));
-                copied = at + 1;
-            }
-            at += Character.charCount(point);
-        }
-        return escaped == null
-                ? json
-                : escaped.append(json, copied, json.length()).toString();
-    }
-
     private String writeWithJackson(T record) {
         try {
-            return escapeUnpairedSurrogates(mapping().writer().writeValueAsString(record));
+            return Utf8.encodableJson(mapping().writer().writeValueAsString(record));
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(
                     "a " + type.getName() + " cannot be written as JSON: " + e.getMessage(), e);

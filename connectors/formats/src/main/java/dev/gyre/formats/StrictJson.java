@@ -87,6 +87,18 @@ final class StrictJson {
                 .replaceAll("(?s) \\((?:but |set |start marker |for \\w+ starting |not recognized ).*", "");
     }
 
+    /** Returns whether {@code failure} occurred after a complete value at the top level. */
+    static boolean isAfterFirstValue(JsonProcessingException failure) {
+        if (!(failure.getProcessor() instanceof JsonParser parser)) {
+            return false;
+        }
+        var context = parser.getParsingContext();
+        while (context.getParent() != null) {
+            context = context.getParent();
+        }
+        return context.getEntryCount() > 1;
+    }
+
     /** Returns the field in which {@code failure} occurred, such as {@code items[2].price}; empty at the top level. */
     static String path(JsonMappingException failure) {
         var path = new StringBuilder();
@@ -149,6 +161,11 @@ final class StrictJson {
 
         @Override
         public T deserialize(JsonParser parser, DeserializationContext context) throws IOException {
+            if (parser.currentToken().isStructStart()) {
+                throw JsonMappingException.from(
+                        parser,
+                        "an array or an object is not a date or a time; write it as a string, such as \"2024-02-01\"");
+            }
             try {
                 return type.cast(syntax.parse(Objects.toString(parser.getText())));
             } catch (MalformedRecordException e) {

@@ -59,7 +59,9 @@ class JsonLinesTest {
                     {"id":1,"at":1706776200000,"parts":[]}                   | a number has no unit
                     {"id":1,"at":"1970-01-01T00:00:00Z","parts":[],"paid":2} | field "paid"
                     {"id":1,"id":2,"at":"1970-01-01T00:00:00Z","parts":[]}   | Duplicate field 'id'
-                    {"id":1,"at":"1970-01-01T00:00:00Z","parts":[]} {}       | Trailing token
+                    {"id":1,"at":"1970-01-01T00:00:00Z","parts":[]} {}       | write one value per line
+                    {"id":1,"at":"1970-01-01T00:00:00Z","parts":[]},         | without commas between them
+                    {"id":1,"at":[1970,1,1],"parts":[]}                      | field "at": an array or an object is not
                     {"id":1,"parts":[                                        | must be complete and on one line
                     [{"id":1}]                                               | JSON array
                     null                                                     | the line is null

@@ -1,6 +1,7 @@
 package dev.gyre.formats;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.stream.io.Compression;
 import dev.gyre.stream.io.FileFormat;
@@ -66,6 +67,13 @@ class WritingTest {
     void csvFilesAreReadBack(Csv<Row> csv) {
         write(FileSink.of(folder, csv), ROWS);
         assertThat(read(csv)).isEqualTo(ROWS);
+    }
+
+    @Test
+    void csvRefusesAnUnpairedSurrogate() {
+        var cut = new Entry("\ud83d", ENTRY.amount(), ENTRY.day());
+        assertThatThrownBy(() -> Csv.of(Entry.class).newEncoder().encode(cut))
+                .hasMessageContaining("unpaired surrogate");
     }
 
     @Test

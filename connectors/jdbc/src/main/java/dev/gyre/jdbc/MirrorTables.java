@@ -144,7 +144,7 @@ final class MirrorTables implements AutoCloseable {
                             + ". Make all foreign keys of its tables DEFERRABLE and NO ACTION";
             throw new PermanentFailure(
                     sink,
-                    obstacle + ", or run as a superuser: GRANT SET ON PARAMETER session_replication_role TO "
+                    obstacle + ", or have a superuser run: GRANT SET ON PARAMETER session_replication_role TO "
                             + TableName.quoted(
                                     connection, connection.getMetaData().getUserName()),
                     e);

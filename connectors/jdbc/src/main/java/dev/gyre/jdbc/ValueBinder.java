@@ -2,6 +2,7 @@ package dev.gyre.jdbc;
 
 import static java.time.temporal.ChronoField.NANO_OF_SECOND;
 
+import dev.gyre.core.codec.Utf8;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLDataException;
@@ -67,7 +68,7 @@ record ValueBinder(Dialect dialect, boolean hasUuids, Optional<ZoneId> textZone)
         for (int i = 0; i < values.size(); i++) {
             boolean isConverted = areColumns && dialect == Dialect.POSTGRESQL;
             if (isConverted && values.get(i) instanceof String text) {
-                statement.setObject(i + 1, text, Types.OTHER);
+                statement.setObject(i + 1, encodable(text), Types.OTHER);
             } else if (isConverted
                     && values.get(i) instanceof Instant time
                     && time.isAfter(FIRST_ISO_TIME)
@@ -83,7 +84,7 @@ record ValueBinder(Dialect dialect, boolean hasUuids, Optional<ZoneId> textZone)
     private void bind(PreparedStatement statement, int index, @Nullable Object value) throws SQLException {
         switch (value) {
             case null -> statement.setNull(index, Types.NULL);
-            case String text -> statement.setString(index, text);
+            case String text -> statement.setString(index, encodable(text));
             case Double number when !Double.isFinite(number) -> bindNonFinite(statement, index, number);
             case Float number when !Float.isFinite(number) -> bindNonFinite(statement, index, number);
             case Number number -> statement.setObject(index, number);
@@ -93,6 +94,15 @@ record ValueBinder(Dialect dialect, boolean hasUuids, Optional<ZoneId> textZone)
             case Period interval -> bindInterval(statement, index, interval);
             case List<?> elements -> bindArray(statement, index, elements);
             default -> statement.setObject(index, textZone.isPresent() ? asText(value, textZone.get()) : asJdbc(value));
+        }
+    }
+
+    /** Refuses text in which the drivers would replace a character. */
+    private static String encodable(String text) throws SQLDataException {
+        try {
+            return Utf8.requireEncodable(text);
+        } catch (IllegalArgumentException e) {
+            throw new SQLDataException(e.getMessage(), "22021", e);
         }
     }
 
@@ -115,7 +125,7 @@ record ValueBinder(Dialect dialect, boolean hasUuids, Optional<ZoneId> textZone)
     /** Binds an array. PostgreSQL gets a literal without a type, which it converts to that of the column. */
     private void bindArray(PreparedStatement statement, int index, List<?> elements) throws SQLException {
         switch (dialect) {
-            case POSTGRESQL -> statement.setObject(index, arrayLiteral(elements), Types.OTHER);
+            case POSTGRESQL -> statement.setObject(index, encodable(arrayLiteral(elements)), Types.OTHER);
             case MYSQL, SQLITE -> statement.setString(index, JsonText.of(elements));
             case OTHER -> statement.setObject(index, elements.toArray());
         }

@@ -50,6 +50,21 @@ class SinkDatabasesTest {
 
     @ParameterizedTest
     @EnumSource
+    void unpairedSurrogateIsRefusedAndKeptInTheDeadLetter(Database database) throws SQLException {
+        var tables = database.fresh();
+        tables.run("CREATE TABLE texts (body TEXT)");
+        var sink = JdbcSink.<String>appends(tables.database(), "texts", "body", text -> text);
+        write(sink.deadLetters("refused"), List.of("whole", "cut \ud83d"));
+
+        assertThat(tables.rows("SELECT body FROM texts")).containsExactly("whole");
+        assertThat(tables.rows("SELECT record, reason FROM refused"))
+                .singleElement()
+                .asString()
+                .contains("\"cut \\uD83D\"", "unpaired surrogate");
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void refusedAppendsAreNamedAndBecomeDeadLettersOnce(Database database) throws SQLException {
         var tables = database.fresh();
         tables.run(STOCK);

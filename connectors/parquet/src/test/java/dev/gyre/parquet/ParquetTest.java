@@ -210,6 +210,17 @@ class ParquetTest {
     }
 
     @Test
+    void unpairedSurrogateIsRefusedWithItsComponent() {
+        record Tags(Map<String, String> tags) {}
+        var encoder = Parquet.of(Tags.class).newEncoder();
+
+        assertThatThrownBy(() -> encoder.encode(new Tags(Map.of("a", "\ud83d"))))
+                .hasMessageContainingAll("a value of Tags.tags", "unpaired surrogate");
+        assertThatThrownBy(() -> encoder.encode(new Tags(Map.of("\ud83d", "a"))))
+                .hasMessageContainingAll("a key of Tags.tags", "unpaired surrogate");
+    }
+
+    @Test
     @Needs(Program.DUCKDB)
     void mapWithNestedKeysFailsOnlyARecordThatHasIt() throws Exception {
         record Entry(Line key, String value) {}

@@ -1,5 +1,6 @@
 package dev.gyre.stream.files;
 
+import dev.gyre.core.codec.Utf8;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -61,7 +62,7 @@ public final class FolderColumns {
     }
 
     private static String escape(String text) {
-        return SPECIAL.matcher(text)
+        return SPECIAL.matcher(Utf8.requireEncodable(text))
                 .replaceAll(run -> ESCAPED_BYTES.formatHex(run.group().getBytes(StandardCharsets.UTF_8)));
     }
 

@@ -1,5 +1,6 @@
 package dev.gyre.stream.files;
 
+import dev.gyre.core.codec.Utf8;
 import dev.gyre.stream.api.PermanentFailure;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystem;
@@ -128,7 +129,7 @@ public interface FolderLevel<T> {
 
     private static String percentEncode(String name) {
         var escaped = new StringBuilder();
-        for (byte b : name.getBytes(StandardCharsets.UTF_8)) {
+        for (byte b : Utf8.encode(name)) {
             if (isPlain(b, escaped.length())) {
                 escaped.append((char) b);
             } else {

@@ -1,7 +1,7 @@
 package dev.gyre.stream.files;
 
+import dev.gyre.core.codec.Utf8;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** A write buffer of lines in UTF-8. */
@@ -14,7 +14,7 @@ final class Utf8LineWriteBuffer {
 
     /** Appends a line, and returns whether the buffer should be written now. */
     boolean add(Object value) {
-        var line = String.valueOf(value).getBytes(StandardCharsets.UTF_8);
+        var line = Utf8.encode(String.valueOf(value));
         if (bytes.length - size <= line.length) {
             bytes = Arrays.copyOf(bytes, Math.addExact(size, Math.addExact(line.length, FULL)));
         }

@@ -1,9 +1,9 @@
 package dev.gyre.stream.io;
 
+import dev.gyre.core.codec.Utf8;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
@@ -17,9 +17,9 @@ import java.util.Optional;
  */
 @FunctionalInterface
 public interface OutputFormat<T> {
-    /** Returns the format that writes {@code String.valueOf(record)} in UTF-8, followed by a line feed. */
+    /** Returns the format that writes {@code String.valueOf(record)} in UTF-8, followed by a line feed. It refuses an unpaired surrogate. */
     static OutputFormat<Object> lines() {
-        return () -> record -> (record + "\n").getBytes(StandardCharsets.UTF_8);
+        return () -> record -> Utf8.encode(record + "\n");
     }
 
     /** Returns an encoder for one writer, which uses it on one thread and for all its files. */

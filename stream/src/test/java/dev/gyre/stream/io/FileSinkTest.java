@@ -136,6 +136,26 @@ class FileSinkTest {
     }
 
     @Test
+    void unpairedSurrogateIsRefusedInLinesAndInNamesOfFolders() throws IOException {
+        FileSink<String> lengths =
+                FileSink.of(folder.resolve("lengths"), () -> line -> (line.length() + "\n").getBytes(UTF_8));
+        List<Sink<? super String>> sinks = List.of(
+                FileSink.lines(folder.resolve("lines")),
+                TextFiles.writer(folder.resolve("appended")),
+                TextFiles.transactional(folder.resolve("transactional")),
+                lengths.prefix("named").foldersBy(line -> line),
+                lengths.prefix("column").foldersByColumn("line", line -> line));
+        for (var sink : sinks) {
+            try (var writer = sink.open(new Sink.Context(0, 1, List.of()))) {
+                assertThatThrownBy(() -> writer.write("cut \ud83d", 0))
+                        .isInstanceOf(IllegalArgumentException.class)
+                        .hasMessageContaining("\\uD83D at index 4");
+            }
+        }
+        assertThat(files(folder).values()).allMatch(List::isEmpty);
+    }
+
+    @Test
     void writerOfAnEarlierGenerationCannotChangeAPublishedFile() throws IOException {
         try (var zombie = lines().open(new Sink.Context(0, 1, List.of()), SinkEnvironment.UNKNOWN)) {
             zombie.write("a", 0);

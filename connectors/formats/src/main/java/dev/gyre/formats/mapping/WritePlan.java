@@ -1,5 +1,6 @@
 package dev.gyre.formats.mapping;
 
+import dev.gyre.core.codec.Utf8;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,11 +20,15 @@ final class WritePlan {
         return switch (layout) {
             case Layout.OrNull(var present) -> of(where, type, present);
             case Layout.Single stored
-            when type instanceof DataType.Single single ->
-                Mapping.named(
+            when type instanceof DataType.Single single -> {
+                var convert = single.kind().to(stored.kind()).orElseThrow(() -> SchemaMismatch.of(where, type, layout));
+                yield Mapping.named(
                         where,
-                        single.kind().to(stored.kind()).orElseThrow(() -> SchemaMismatch.of(where, type, layout)),
+                        single.kind() == Scalar.STRING
+                                ? text -> convert.apply(Utf8.requireEncodable((String) text))
+                                : convert,
                         stored.encode());
+            }
             case Layout.Single stored
             when stored.kind() == Scalar.STRING && type instanceof DataType.Choice ->
                 value -> stored.encode().apply(((Enum<?>) value).name());
@@ -50,7 +55,13 @@ final class WritePlan {
             case Layout.MapOf stored
             when type instanceof DataType.MapOf(var entry) -> {
                 var step = slot("a value of " + where, entry, stored.value());
-                yield value -> stored.encode().apply(Mapping.each((Map<?, ?>) value, step));
+                var requireKey = Mapping.named(
+                        "a key of " + where, Object::toString, key -> Utf8.requireEncodable((String) key));
+                yield value -> {
+                    var entries = Mapping.each((Map<?, ?>) value, step);
+                    entries.keySet().forEach(requireKey::apply);
+                    return stored.encode().apply(entries);
+                };
             }
             case Layout.Struct stored when type instanceof DataType.Struct struct -> struct(struct, stored);
             case Layout.Struct stored when type instanceof DataType.Variants variants -> only(where, variants, stored);
