@@ -19,9 +19,10 @@ import java.util.Optional;
 /**
  * The command line that administers any {@code Replica} or {@link dev.gyre.raft.replicated.ReplicatedNode}. The script
  * {@code raft-admin} runs it with the standard commands {@code status}, {@code members}, {@code add-node},
- * {@code remove-node}, {@code transfer}, {@code drain}, {@code undrain}, {@code acknowledge}, {@code backup}, {@code restore}, {@code import} and {@code refuse}. All but the last four also work with a service that has a
- * {@link dev.gyre.raft.replicated.GroupAdmin}. For the groups of a {@code Replica}, there are also {@code groups},
- * {@code create-group}, {@code drop-group} and {@code replace-node}. A service can add commands of its own, which share the flags for
+ * {@code remove-node}, {@code replace-node}, {@code transfer}, {@code drain}, {@code undrain}, {@code acknowledge},
+ * {@code backup}, {@code restore} and {@code import}. They also work with a service that has a
+ * {@link dev.gyre.raft.replicated.GroupAdmin}. For a {@code Replica}, there are also {@code refuse}, {@code groups},
+ * {@code create-group} and {@code drop-group}. A service can add commands of its own, which share the flags for
  * addresses, credentials and timeouts:
  *
  * <pre>{@code

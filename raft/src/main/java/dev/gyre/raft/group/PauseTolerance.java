@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
  * a member that is still connected gets more time, and a killed leader is replaced as fast as the timeouts say. A machine or a
  * network that fails closes nothing, and is noticed by that much later.
  *
- * <p>This only delays elections and the resignation of a leader, so it does not affect safety. Timeouts that the user has chosen
+ * <p>This only delays elections and the resignation of a leader, so it does not affect safety. Timeouts other than the defaults
  * are taken as they are.
  */
 final class PauseTolerance {
