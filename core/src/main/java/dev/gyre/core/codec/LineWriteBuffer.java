@@ -1,5 +1,6 @@
 package dev.gyre.core.codec;
 
+import dev.gyre.core.types.PlainText;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -216,7 +216,7 @@ public final class Footprint {
     private void addText(String text) {
         long jsonBytes = text.length();
         long heapBytes = text.length();
-        for (int i = 0; i < text.length(); i++) {
+        for (int i = PlainText.knownPrefix(text); i < text.length(); i++) {
             char next = text.charAt(i);
             if (next < EXTRA_JSON_BYTES.length) {
                 jsonBytes += EXTRA_JSON_BYTES[next];
