@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.gyre.core.Request;
+import dev.gyre.core.types.PlainText;
 import dev.gyre.testsupport.Effort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

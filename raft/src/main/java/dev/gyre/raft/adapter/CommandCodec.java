@@ -4,6 +4,7 @@ import dev.gyre.core.Request;
 import dev.gyre.core.codec.ValueGate;
 import dev.gyre.core.json.EntryFields;
 import dev.gyre.core.json.JsonRecords;
+import dev.gyre.core.types.PlainText;
 import dev.gyre.raft.replicated.Command;
 import dev.gyre.raft.storage.EntryCodec;
 import java.nio.ByteBuffer;
@@ -72,19 +73,29 @@ public final class CommandCodec<M> implements EntryCodec<Command<M>> {
 
     /** Returns the offset after the object that starts at {@code from}, without validating its content. */
     private static int endOfObject(byte[] json, int from) {
-        boolean isInText = false;
         int depth = 0;
         for (int i = from; i < json.length; i++) {
             switch (json[i]) {
-                case '"' -> isInText = !isInText;
-                case '\\' -> i++; // occurs only in strings; skip the escaped character
-                case '{' -> depth += isInText ? 0 : 1;
-                case '}' -> depth -= isInText ? 0 : 1;
+                case '"' -> i = closingQuote(json, i + 1);
+                case '{' -> depth++;
+                case '}' -> depth--;
                 default -> {}
             }
             if (depth == 0) {
                 return i + 1;
             }
+        }
+        throw new IllegalArgumentException(NOT_A_COMMAND);
+    }
+
+    /** Returns the offset of the quote that ends the string whose content starts at {@code from}. */
+    private static int closingQuote(byte[] json, int from) {
+        int at = PlainText.end(json, from, json.length);
+        while (at < json.length) {
+            if (json[at] == '"') {
+                return at;
+            }
+            at = PlainText.end(json, at + (json[at] == '\\' ? 2 : 1), json.length);
         }
         throw new IllegalArgumentException(NOT_A_COMMAND);
     }
