@@ -47,6 +47,9 @@ class GroupChurnTest {
     /** Buffers and compiled code vary by this much. For 10,000 groups it is about 30 bytes for each replica. */
     private static final long HEAP_SLACK_BYTES = 1 << 20;
 
+    /** Each node remembers the names of the last 4,096 groups that it has deleted, in about 100 bytes each. */
+    private static final long DELETED_NAMES_BYTES = NODES.size() * Math.min(GROUPS, 4096) * 100L;
+
     /** Captures the bytes and the name of a class. */
     private static final Pattern HISTOGRAM_ROW = Pattern.compile("\\d+: +\\d+ +(\\d+) +(\\S+)");
 
@@ -211,7 +214,7 @@ class GroupChurnTest {
 
         assertThat(files(root)).map(file -> file.getFileName().toString()).allMatch(name -> name.startsWith("."));
         assertThat(nodes).allSatisfy(node -> assertThat(raftMeters(node)).isEmpty());
-        assertThat(liveHeapBytes()).isBetween(1L, heapBytes + HEAP_SLACK_BYTES);
+        assertThat(liveHeapBytes()).isBetween(1L, heapBytes + DELETED_NAMES_BYTES + HEAP_SLACK_BYTES);
         assertThat(tenants).as("replicas that are still reachable").allMatch(tenant -> tenant.refersTo(null));
     }
 }

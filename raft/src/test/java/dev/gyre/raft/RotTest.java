@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
  * receive the same entries, and all serve once the faults end. In a third of the runs, one node stays down.
  */
 class RotTest {
-    private static final Seeds SEEDS = Seeds.of(6, 300).pinned(304, 3007, 9439);
+    private static final Seeds SEEDS = Seeds.of(6, 300).pinned(27, 304, 3007, 9439);
 
     @Test
     @Sweep(weight = Sweep.DEEP)

@@ -1,5 +1,6 @@
 package dev.gyre.raft;
 
+import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.simulation.ExtraFaultKind;
 import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.FaultKind;
@@ -82,6 +83,9 @@ final class ServiceRun {
             simulation.nemesis(FaultMix.of(seed).names());
         } else if (variant == Variant.LEASES && !isCalm) {
             simulation.nemesis("slow-steps", "kill-process", "pause", "partition", "leader", "reorder");
+        }
+        if (variant == Variant.ROT_AND_DEATH) {
+            simulation.allow(SimulationProblem.STOP_UNEXPLAINED); // the world keeps the dead node from starting
         }
         return simulation.run(seed, this::play);
     }

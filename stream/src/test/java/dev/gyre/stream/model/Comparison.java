@@ -1,6 +1,7 @@
 package dev.gyre.stream.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.gyre.stream.api.Change;
 import dev.gyre.stream.api.Keyed;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The comparison of a finished run with the expected output of each node. */
 final class Comparison {
@@ -73,6 +75,18 @@ final class Comparison {
                 && (features.contains(Feature.OVERTAKING)
                         || (features.contains(Feature.SILENCE) && !endsInSilence)
                         || node.follows(input -> input.has(Node.Trait.DELAYS)));
+    }
+
+    /** Checks that the run matches the usual expectations or one of their variants. A failure is reported against the former. */
+    void checkAny(List<Node> usual, Stream<List<Node>> variants) {
+        var failure = catchThrowableOfType(AssertionError.class, () -> usual.forEach(this::check));
+        if (failure != null && variants.noneMatch(this::matches)) {
+            throw failure;
+        }
+    }
+
+    private boolean matches(List<Node> nodes) {
+        return catchThrowableOfType(AssertionError.class, () -> nodes.forEach(this::check)) == null;
     }
 
     void check(Node node) {

@@ -37,6 +37,9 @@ final class Input {
 
     private final int partitions;
 
+    /** The watermark to which a silent source has followed the other. */
+    private long followed = Long.MIN_VALUE;
+
     /** By source, the records of a phase in the order of their arrival. */
     private record Phase(Map<String, List<Item>> records) {}
 
@@ -137,11 +140,29 @@ final class Input {
 
     /** Returns the watermark of a source at the end of all input. */
     long watermark(String source) {
+        return watermarks(source).reduce(followed, Math::max);
+    }
+
+    private LongStream watermarks(String source) {
         return records(source).stream()
                 .filter(item -> item.time() < FUTURE)
-                .mapToLong(item -> item.time() - SeededJob.DISORDER.toNanos() - 1)
-                .max()
-                .orElse(Long.MIN_VALUE);
+                .mapToLong(item -> item.time() - SeededJob.DISORDER.toNanos() - 1);
+    }
+
+    /** Returns this input once for each watermark of the faster source to which the slower can have followed it in a silence. */
+    List<Input> withSlowerSourceFollowing() {
+        long slower = SOURCES.stream().mapToLong(this::watermark).min().orElseThrow();
+        return SOURCES.stream()
+                .flatMapToLong(this::watermarks)
+                .filter(watermark -> watermark > slower)
+                .distinct()
+                .mapToObj(watermark -> {
+                    var variant = new Input(partitions);
+                    variant.runs.addAll(runs);
+                    variant.followed = watermark;
+                    return variant;
+                })
+                .toList();
     }
 
     /** Returns the records of each partition of a source, in all runs. */

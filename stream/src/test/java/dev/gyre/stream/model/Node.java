@@ -106,6 +106,10 @@ final class Node {
         return inputs.stream().anyMatch(input -> condition.test(input) || input.follows(condition));
     }
 
+    boolean followsBothSources() {
+        return Input.SOURCES.stream().allMatch(source -> follows(input -> input.kind.equals(source)));
+    }
+
     @Override
     public String toString() {
         return name + " = " + kind + inputs.stream().map(input -> input.name).toList();

@@ -60,23 +60,29 @@ public final class RandomJobs {
     public static DrawnJob draw(long seed) {
         var features = onHeap(EnumSet.of(Feature.FUTURE, Feature.RECENT_API)).features(random(seed, 0));
         var input = Input.draw(random(seed, 1), features);
-        return new DrawnJob(
-                features,
-                input,
-                Draft.draw(random(seed, 2), input, Draft.Purpose.COMPARISON, features.contains(Feature.RECENT_API)));
+        return new DrawnJob(features, input, nodes(seed, input, features));
+    }
+
+    private static List<Node> nodes(long seed, Input input, Set<Feature> features) {
+        return Draft.draw(random(seed, 2), input, Draft.Purpose.COMPARISON, features.contains(Feature.RECENT_API));
     }
 
     /** Compares the output of every operator of a random job with a plain computation. */
     public Coverage compare(long seed) {
         var features = features(random(seed, 0));
         var input = Input.draw(random(seed, 1), features);
-        var nodes = Draft.draw(random(seed, 2), input, Draft.Purpose.COMPARISON, features.contains(Feature.RECENT_API));
+        var nodes = nodes(seed, input, features);
         var random = random(seed, 3);
         try {
             boolean endsInSilence = random.nextInt(4) > 0 && features.contains(Feature.SILENCE);
             var run = run(nodes, input, features, endsInSilence, random);
             var comparison = new Comparison(run::timedOutput, run.notices(), features, endsInSilence);
-            nodes.forEach(comparison::check);
+            // A silent source follows the one that it meets until it ends. How far that is depends on timing, and
+            // decides which rows have expired.
+            var variants = features.contains(Feature.SILENCE) && nodes.stream().anyMatch(Node::followsBothSources)
+                    ? input.withSlowerSourceFollowing()
+                    : List.<Input>of();
+            comparison.checkAny(nodes, variants.stream().map(variant -> nodes(seed, variant, features)));
             var exact = nodes.stream()
                     .filter(node -> comparison.isExact(node)
                             && (!node.records.isEmpty()

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Random graphs of all keyed operators, with their state on the heap. The package's documentation explains the model. */
 class RandomJobsTest {
-    private static final Seeds SEEDS = Seeds.of(60, 600);
+    private static final Seeds SEEDS = Seeds.of(60, 600).pinned(240);
     private static final RandomJobs JOBS = RandomJobs.onHeap(EnumSet.allOf(Feature.class));
 
     @Test
