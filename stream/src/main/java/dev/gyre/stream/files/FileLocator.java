@@ -25,7 +25,7 @@ public final class FileLocator {
     /** The rotated file that the reader has left last, with the size that it had then. */
     private Optional<FoundFile> left = Optional.empty();
 
-    /** For each warning that ends with a file, that file. A rotation that renumbers files leaves a gap for a moment. */
+    /** For each warning that ends with a file, that file. */
     private final TreeMap<OperatorProblem, FoundFile> causes = new TreeMap<>();
 
     /** Where reading resumes. */
@@ -219,9 +219,14 @@ public final class FileLocator {
         if (copy.isEmpty()) {
             return lost(position, files);
         }
-        files.beforeMissingNewest(copy.get())
-                .ifPresent(newest -> warnLost("the newest rotated file is " + newest.path()
-                        + ", so a later one may have been deleted with its lines"));
+        try {
+            files.beforeMissingNewest(copy.get())
+                    .ifPresent(newest -> warnLost("the newest rotated file is " + newest.path()
+                            + ", so a later one may have been deleted with its lines"));
+        } catch (RuntimeException e) {
+            opened.ifPresent(own -> own.lines().close());
+            throw e;
+        }
         Location location = opened.isPresent()
                 ? opened.get()
                 : new Passed(position.rotated().withEnd(position.offset()), after(copy.get(), files));

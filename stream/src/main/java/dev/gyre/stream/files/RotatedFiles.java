@@ -8,7 +8,9 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -16,7 +18,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -34,6 +35,9 @@ final class RotatedFiles {
 
     /** How long logrotate's {@code renamecopy} is given to move {@code app.log.tmp} to its final name. */
     private static final Duration MAX_TRANSIT = Duration.ofMinutes(1);
+
+    /** How long a rotation is given to fill the number that it has vacated, which includes its {@code prerotate} script. */
+    private static final Duration MAX_RENUMBERING = Duration.ofSeconds(5);
 
     /** How much older than the last write that the reader has seen a copy of the same file can be. */
     private static final Duration COPY_MARGIN = Duration.ofSeconds(2);
@@ -261,20 +265,62 @@ final class RotatedFiles {
         return series.subList(series.indexOf(own), series.size());
     }
 
-    /** Returns the first file after {@code file} whose number shows that its predecessor is missing. */
+    /**
+     * Returns the first file after {@code file} whose number shows that its predecessor is missing.
+     *
+     * @throws FoundFile.Moving if a rotation may be about to close the gap
+     */
     Optional<FoundFile> afterGap(FoundFile file) {
         var series = seriesFrom(file);
-        return IntStream.range(1, series.size())
-                .filter(i -> names.hasGap(series.get(i - 1), series.get(i)))
-                .mapToObj(series::get)
-                .findFirst();
+        for (int i = 1; i < series.size(); i++) {
+            if (names.hasGap(series.get(i - 1), series.get(i))) {
+                requireRenumbered(series.get(i - 1), renamedAt(series.get(i)));
+                return Optional.of(series.get(i));
+            }
+        }
+        return Optional.empty();
     }
 
-    /** Returns the newest rotated file in the series of {@code file}, if its number suggests that a newer one is missing. */
+    /**
+     * Returns the newest rotated file in the series of {@code file}, if its number suggests that a newer one is missing.
+     *
+     * @throws FoundFile.Moving if a rotation may be about to give the log that number
+     */
     Optional<FoundFile> beforeMissingNewest(FoundFile file) {
         var series = names.oldestFirst(
                 rotated.values().stream().filter(seriesOf(file)).toList());
-        return !series.isEmpty() && names.lacksNewest(series) ? Optional.of(series.getLast()) : Optional.empty();
+        if (series.isEmpty() || !names.lacksNewest(series)) {
+            return Optional.empty();
+        }
+        long created = current.map(log -> log.stat().created()).orElse(0L);
+        requireRenumbered(series.getLast(), Instant.EPOCH.plusNanos(created));
+        return Optional.of(series.getLast());
+    }
+
+    /**
+     * Checks that the gap after {@code older} is not one that a rotation leaves for a moment. A rotation renames the oldest
+     * file first, so it is past the gap if the next file got its name later than {@code older}.
+     */
+    private static void requireRenumbered(FoundFile older, Instant nextNamed) {
+        var renamed = renamedAt(older);
+        if (!renamed.isBefore(nextNamed)
+                && Duration.between(renamed, Instant.now()).abs().compareTo(MAX_RENUMBERING) < 0) {
+            throw new FoundFile.Moving();
+        }
+    }
+
+    /** Returns when the inode of a file has last changed, as it does in a rename, or the epoch if that is unknown. */
+    private static Instant renamedAt(FoundFile file) {
+        if (!file.path().getFileSystem().supportedFileAttributeViews().contains("unix")) {
+            return Instant.EPOCH;
+        }
+        return SinkFileSystem.on(file.path(), "read", () -> {
+            try {
+                return ((FileTime) Files.getAttribute(file.path(), "unix:ctime")).toInstant();
+            } catch (NoSuchFileException e) {
+                throw new FoundFile.Moving();
+            }
+        });
     }
 
     /** Returns a test that fails for a file that has been created for the next period, before the link points to it. */

@@ -1,6 +1,7 @@
 package dev.gyre.stream.io;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.JobSettings;
@@ -91,7 +92,8 @@ class LogrotateTest {
 
         Log(String mode, Path home) throws IOException {
             this.mode = mode;
-            file = Files.createDirectories(home.resolve("logs/old")).resolveSibling("app.log");
+            file = Files.createFile(
+                    Files.createDirectories(home.resolve("logs/old")).resolveSibling("app.log"));
             writing = home.resolve("writing");
             var archive = Files.createDirectory(home.resolve("archive"));
             var path = mode.contains("link") ? Files.createSymbolicLink(home.resolve("app.log"), file) : file;
@@ -116,6 +118,11 @@ class LogrotateTest {
         void write(String line) throws IOException {
             Files.createFile(writing);
             if (writer == null) {
+                if (mode.startsWith("create")) {
+                    // If the writer created the log first, logrotate would set it aside under a name outside the
+                    // series.
+                    await().pollInSameThread().pollDelay(Duration.ZERO).until(() -> Files.exists(file));
+                }
                 writer = new FileOutputStream(file.toFile(), true);
             }
             writer.write((line + "\n").getBytes(StandardCharsets.UTF_8));

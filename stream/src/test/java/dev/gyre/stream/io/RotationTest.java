@@ -1,7 +1,9 @@
 package dev.gyre.stream.io;
 
+import dev.gyre.testsupport.Slow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.gyre.core.Problem;
@@ -302,18 +304,47 @@ class RotationTest {
     }
 
     @Test
+    @Slow
     void missingNewestRotatedFileIsReported() throws IOException {
         run.close();
         rotate("app.log.2", "deleted\n");
         touch(log, 1);
         Files.delete(rotate("app.log.1", "three\n"));
 
-        assertThat(run.read()).containsExactly("three");
+        // For some seconds, this may look like a rotation in progress.
+        await().until(run::poll);
+
+        assertThat(run.lines).containsExactly("one", "three");
         assertThat(run.warnings).singleElement().returns(OperatorProblem.ROTATED_FILE_LOST.id(), Problem::code);
     }
 
     @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void numberThatARotationHasJustVacatedIsNotAGap(int renames) throws IOException {
+        run.close();
+        rotate("app.log.2", "two\n");
+        touch(log, 1);
+        rotate("app.log.1", "three\n");
+        touch(log, 2);
+        for (int number = 2; number >= 1; number--) {
+            Files.move(log.resolveSibling("app.log." + number), log.resolveSibling("app.log." + (number + 1)));
+            if (number == 3 - renames) {
+                run.poll();
+                run.poll();
+            }
+        }
+        rotate("app.log.1", "four\n");
+        touch(log, 3);
+
+        await().until(run::poll);
+
+        assertThat(run.warnings).isEmpty();
+        assertThat(run.lines).containsExactly("one", "two", "three", "four");
+    }
+
+    @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Slow
     void gapInTheNumbersOfRotatedFilesIsReported(boolean skipsLostLines) throws IOException {
         run.close();
         if (skipsLostLines) {
@@ -325,7 +356,9 @@ class RotationTest {
         touch(log, 2);
         rotate("app.log.1", "three\n");
 
-        assertThat(run.read()).containsExactly("two", "three");
+        await().until(run::poll);
+
+        assertThat(run.lines).containsExactly("one", "two", "three");
         assertThat(run.warnings)
                 .singleElement()
                 .returns(

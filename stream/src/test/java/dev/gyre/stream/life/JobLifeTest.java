@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
  * {@link JobLifeRun}.
  */
 class JobLifeTest {
-    private static final Seeds SEEDS = Seeds.of(40, 500).pinned(6583, 1300805741, 1214844085, 1792882717);
+    private static final Seeds SEEDS = Seeds.of(40, 500).pinned(214, 6583, 1300805741, 1214844085, 1792882717);
 
     /** The number of seeds from which on every change is expected to have been drawn. */
     private static final int SEEDS_FOR_ALL_CHANGES = 300;

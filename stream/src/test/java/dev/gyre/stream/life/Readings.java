@@ -5,6 +5,7 @@ import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -36,8 +37,19 @@ final class Readings implements Source<Reading> {
 
     private final Random random;
     private final List<Reading> all = new ArrayList<>();
-    /** The highest timestamp at each end of the input, and that less each lateness with which it may have closed windows. */
-    private final List<Long> ends = new ArrayList<>();
+    /** Each end of the input, also shifted by each lateness with which it may have closed windows. */
+    private final List<End> ends = new ArrayList<>();
+
+    /** The highest timestamps of the slower and of the faster partition. */
+    private record End(long slower, long faster) {
+        End minus(long lateness) {
+            return new End(slower - lateness, faster - lateness);
+        }
+
+        boolean mayCutShort(long time) {
+            return time >= slower - OPEN_NANOS && time <= faster + OPEN_NANOS;
+        }
+    }
 
     private long latest;
     private boolean isOpen = true;
@@ -76,7 +88,7 @@ final class Readings implements Source<Reading> {
             return Optional.empty();
         }
         var earlier = all.get(all.size() - 1 - random.nextInt(Math.min(REACH, all.size())));
-        boolean wasCutShort = ends.stream().anyMatch(end -> Math.abs(end - earlier.time()) <= OPEN_NANOS);
+        boolean wasCutShort = ends.stream().anyMatch(end -> end.mayCutShort(earlier.time()));
         return wasCutShort
                 ? Optional.empty()
                 : Optional.of(new Reading(all.size(), earlier.sensor(), earlier.time(), true));
@@ -88,9 +100,15 @@ final class Readings implements Source<Reading> {
 
     /** Lets the input grow again, for a job that has completed after running as the given versions. */
     void readOn(List<Version> versions) {
-        long highest = all.stream().mapToLong(Reading::time).max().orElse(0);
-        ends.add(highest);
-        versions.forEach(version -> ends.add(highest - version.settings().getOrDefault(Version.Setting.LATENESS, 0)));
+        var highest = new long[PARTITIONS];
+        for (int i = 0; i < all.size(); i++) {
+            highest[i % PARTITIONS] =
+                    Math.max(highest[i % PARTITIONS], all.get(i).time());
+        }
+        Arrays.sort(highest);
+        var end = new End(highest[0], highest[PARTITIONS - 1]);
+        ends.add(end);
+        versions.forEach(version -> ends.add(end.minus(version.settings().getOrDefault(Version.Setting.LATENESS, 0))));
         latest += BREAK_NANOS;
         isOpen = true;
     }
