@@ -15,9 +15,6 @@ import java.util.function.Predicate;
 
 /** The wire format of rounds and of the reports for them: a count, and that many numbers. */
 record RoundCodec(List<TimeGroup> groups) {
-    /** Far more numbers than the streams of any job need. */
-    private static final int NUMBERS_MAX = 1 << 16;
-
     void write(StageReport report, BytesOut out) {
         write(report.toArray(), out);
     }
@@ -54,7 +51,7 @@ record RoundCodec(List<TimeGroup> groups) {
 
     @SuppressWarnings("UnusedException") // the cause adds nothing to the position in the frame
     private static <T> T read(BytesIn in, Function<LongBuffer, T> parser, Predicate<T> fitsPlan) {
-        var numbers = new long[in.readVarint(0, NUMBERS_MAX, "a count of numbers")];
+        var numbers = new long[in.readCount(1)];
         Arrays.setAll(numbers, i -> in.readZigzag());
         try {
             return Optional.of(parser.apply(LongBuffer.wrap(numbers)))
