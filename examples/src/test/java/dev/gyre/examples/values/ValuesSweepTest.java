@@ -130,7 +130,7 @@ class ValuesSweepTest {
                 .collect(Collectors.joining(
                         "|",
                         "\\b" + Program.ROOT + "\\b|\\.f\\d|\\.hidden|^"
-                                + Pattern.quote(value.getClass().getSimpleName()) + "[:\\[]|FreezableMap is|",
+                                + Pattern.quote(value.getClass().getSimpleName()) + "[:.\\[]|FreezableMap is|",
                         ""));
     }
 
