@@ -1,6 +1,5 @@
 package dev.gyre.stream.io;
 
-import dev.gyre.testsupport.Slow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -9,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.gyre.core.Problem;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.files.FileStat;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
