@@ -48,7 +48,7 @@ class GroupChurnTest {
     private static final long HEAP_SLACK_BYTES = 1 << 20;
 
     /** Each node remembers the names of the last 4,096 groups that it has deleted, in about 100 bytes each. */
-    private static final long DELETED_NAMES_BYTES = NODES.size() * Math.min(GROUPS, 4096) * 100L;
+    private static final long DELETED_NAMES_BYTES = 100L * NODES.size() * Math.min(GROUPS, 4096);
 
     /** Captures the bytes and the name of a class. */
     private static final Pattern HISTOGRAM_ROW = Pattern.compile("\\d+: +\\d+ +(\\d+) +(\\S+)");
