@@ -69,6 +69,11 @@ public record FileStat(long id, long size, long modified, long created) {
         return quiet.isNegative() ? Duration.ZERO : quiet;
     }
 
+    /** Returns whether the time of a file is within {@code period} of now. A file server's clock may be ahead of the local one. */
+    static boolean isRecent(Instant time, Duration period) {
+        return Duration.between(time, Instant.now()).abs().compareTo(period) < 0;
+    }
+
     private static long id(@Nullable Object key) {
         long id = 0;
         var text = key == null ? "" : key.toString();

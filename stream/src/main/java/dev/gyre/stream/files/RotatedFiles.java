@@ -303,8 +303,7 @@ final class RotatedFiles {
      */
     private static void requireRenumbered(FoundFile older, Instant nextNamed) {
         var renamed = renamedAt(older);
-        if (!renamed.isBefore(nextNamed)
-                && Duration.between(renamed, Instant.now()).abs().compareTo(MAX_RENUMBERING) < 0) {
+        if (!renamed.isBefore(nextNamed) && FileStat.isRecent(renamed, MAX_RENUMBERING)) {
             throw new FoundFile.Moving();
         }
     }

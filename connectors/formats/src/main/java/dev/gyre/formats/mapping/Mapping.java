@@ -183,8 +183,12 @@ public final class Mapping {
     }
 
     static Map<String, @Nullable Object> each(Map<?, ?> values, Step step) {
+        return each(values, key -> key, step);
+    }
+
+    static Map<String, @Nullable Object> each(Map<?, ?> values, UnaryOperator<Object> keyStep, Step step) {
         var converted = new LinkedHashMap<String, @Nullable Object>();
-        values.forEach((key, value) -> converted.put(key.toString(), step.apply(value)));
+        values.forEach((key, value) -> converted.put(keyStep.apply(key).toString(), step.apply(value)));
         return converted;
     }
 }

@@ -57,11 +57,7 @@ final class WritePlan {
                 var step = slot("a value of " + where, entry, stored.value());
                 var requireKey = Mapping.named(
                         "a key of " + where, Object::toString, key -> Utf8.requireEncodable((String) key));
-                yield value -> {
-                    var entries = Mapping.each((Map<?, ?>) value, step);
-                    entries.keySet().forEach(requireKey::apply);
-                    return stored.encode().apply(entries);
-                };
+                yield value -> stored.encode().apply(Mapping.each((Map<?, ?>) value, requireKey, step));
             }
             case Layout.Struct stored when type instanceof DataType.Struct struct -> struct(struct, stored);
             case Layout.Struct stored when type instanceof DataType.Variants variants -> only(where, variants, stored);
