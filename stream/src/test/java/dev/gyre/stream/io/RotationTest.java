@@ -116,7 +116,8 @@ class RotationTest {
         touch(log, 2);
         rotate(third, "five\n");
         append(log.resolveSibling("app_1.log"), "of another process\n");
-        assertThat(run.read()).containsExactly("two", "three", "four", "five");
+        await().until(run::poll);
+        assertThat(run.lines).containsExactly("one", "two", "three", "four", "five");
         assertThat(run.warnings).hasSize(third.equals("app.log.8") ? 1 : 0); // the files 7 to 1 are missing
     }
 
