@@ -14,6 +14,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -89,15 +90,30 @@ final class Brokers implements AutoCloseable {
     Map<TopicPartition, Long> offsets(
             Collection<TopicPartition> partitions, OffsetSpec which, IsolationLevel isolation) {
         var offsets = new HashMap<TopicPartition, Long>();
+        list(partitions, which, isolation).forEach((partition, answer) -> offsets.put(partition, answer.offset()));
+        return offsets;
+    }
+
+    /**
+     * Returns the high watermark and the current leader epoch of each partition whose leader answers. The high watermark
+     * includes open transactions.
+     */
+    Map<TopicPartition, ListOffsetsResultInfo> ends(Collection<TopicPartition> partitions) {
+        return list(partitions, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
+    }
+
+    private Map<TopicPartition, ListOffsetsResultInfo> list(
+            Collection<TopicPartition> partitions, OffsetSpec which, IsolationLevel isolation) {
+        var answers = new HashMap<TopicPartition, ListOffsetsResultInfo>();
         if (partitions.isEmpty()) {
-            return offsets;
+            return answers;
         }
         var request = new HashMap<TopicPartition, OffsetSpec>();
         partitions.forEach(partition -> request.put(partition, which));
         var result = admin.listOffsets(request, new ListOffsetsOptions(isolation));
         for (var partition : partitions) {
             try {
-                offsets.put(partition, await(result.partitionResult(partition)).offset());
+                answers.put(partition, await(result.partitionResult(partition)));
             } catch (KafkaException e) {
                 if (!KafkaErrors.isTransient(e) && !(e instanceof UnknownTopicOrPartitionException)) {
                     throw e;
@@ -105,7 +121,7 @@ final class Brokers implements AutoCloseable {
                 log.debug("the leader of {} has not answered", partition, e);
             }
         }
-        return offsets;
+        return answers;
     }
 
     /**

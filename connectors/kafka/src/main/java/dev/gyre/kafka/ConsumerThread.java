@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 
 /**
  * The task that fetches all partitions of one worker with one consumer. The consumer is assigned its partitions and
- * offsets, and does not join a group.
+ * offsets, and does not join a group. It is replaced when an {@link EpochWatch} has seen a setback.
  *
  * <p><b>Memory.</b> Partitions are never paused, because the consumer keeps what it has fetched for a paused partition,
  * which adds up to a megabyte for each. If a poll returns more than a partition's queue has room for, this thread holds
@@ -76,6 +76,9 @@ final class ConsumerThread implements BackgroundThread.Task {
     private final Map<PartitionFeed, FetchCursor> cursors = new HashMap<>();
 
     private Map<TopicPartition, FetchCursor> assigned = Map.of();
+    /** Whether the consumer may know a leader epoch of an assigned partition that the brokers have lost. */
+    private boolean isOutdated;
+
     private final List<FetchCursor> withSurplus = new ArrayList<>();
     /** The number of the worker's polls when the surplus arose. */
     private long surplusSince;
@@ -114,8 +117,8 @@ final class ConsumerThread implements BackgroundThread.Task {
     }
 
     /** Queues an offset to be committed to the consumer group, for monitoring. */
-    void commit(TopicPartition partition, Position.At position) {
-        toCommit.put(partition, position.toKafka());
+    void commit(PartitionFeed feed, Position.At position) {
+        toCommit.put(feed.partition(), feed.epochs().toCommit(position));
         wake();
     }
 
@@ -133,20 +136,30 @@ final class ConsumerThread implements BackgroundThread.Task {
     public void run(BackgroundThread self) throws InterruptedException {
         thread = self;
         try {
-            var consumer = new KafkaConsumer<>(
-                    settings.properties().consumer(), new ByteArrayDeserializer(), new ByteArrayDeserializer());
-            try {
-                polling = consumer;
-                while (!self.isClosed()) {
-                    step(consumer, self);
-                }
-                commit(consumer);
-            } finally {
-                polling = null;
-                consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT)); // waits for the commits
-            }
+            do {
+                runConsumer(self);
+            } while (!self.isClosed());
         } catch (KafkaException e) {
             throw KafkaErrors.of(settings.topics() + " cannot be read", settings.properties(), e);
+        }
+    }
+
+    /** Fetches with a new consumer until the task is closed, or the consumer is outdated. */
+    private void runConsumer(BackgroundThread self) throws InterruptedException {
+        var consumer = new KafkaConsumer<>(
+                settings.properties().consumer(), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        try {
+            polling = consumer;
+            isOutdated = false;
+            assigned = Map.of();
+            hasChanged.set(true);
+            while (!self.isClosed() && !isOutdated) {
+                step(consumer, self);
+            }
+            commit(consumer);
+        } finally {
+            polling = null;
+            consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT)); // waits for the commits
         }
     }
 
@@ -156,7 +169,9 @@ final class ConsumerThread implements BackgroundThread.Task {
         if (hasChanged.getAndSet(false)) {
             assign(consumer);
         }
-        if (!withSurplus.isEmpty()) {
+        if (isOutdated) {
+            log.info("the leader epochs of {} were set back, so the positions are validated again", settings.topics());
+        } else if (!withSurplus.isEmpty()) {
             self.pause(SURPLUS_PAUSE);
         } else if (assigned.isEmpty()) {
             self.pause(POLL_TIMEOUT);
@@ -213,6 +228,7 @@ final class ConsumerThread implements BackgroundThread.Task {
                 }
                 if (cursor.isWanted()) {
                     wanted.put(feed.partition(), cursor);
+                    isOutdated |= feed.epochs().takeSetback();
                 }
             }
         }

@@ -70,8 +70,8 @@ final class Fetcher {
         return monitorThread.hasFailed() || consumerThread.hasFailed();
     }
 
-    void commit(TopicPartition partition, Position.At position) {
-        consumer.commit(partition, position);
+    void commit(PartitionFeed feed, Position.At position) {
+        consumer.commit(feed, position);
     }
 
     Optional<Problem> commitWarning() {

@@ -23,6 +23,7 @@ final class PartitionFeed {
     private final ReadRequest request;
     private final ReadAhead.Queue<FetchedBatch> queue;
     private final TombstoneWatch tombstones;
+    private final EpochWatch epochs = new EpochWatch();
     private final RefreshRequests refreshes = new RefreshRequests();
 
     private volatile Position.@Nullable At origin;
@@ -62,6 +63,10 @@ final class PartitionFeed {
         return tombstones;
     }
 
+    EpochWatch epochs() {
+        return epochs;
+    }
+
     /** Returns where the consumer last had to start, or null while that is unresolved. Each start is a new object. */
     Position.@Nullable At origin() {
         return origin;
@@ -69,6 +74,7 @@ final class PartitionFeed {
 
     /** Makes the consumer continue at {@code position}. */
     synchronized void startAt(Position.At position) {
+        epochs.startsAt(position);
         outOfRange = -1;
         origin = position;
     }

@@ -15,9 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -61,7 +59,7 @@ final class PartitionMonitor implements BackgroundThread.Task {
     /**
      * Creates the monitor of a live view of a worker's partitions.
      *
-     * @param onChange run when a partition has a new origin, or has disappeared or returned
+     * @param onChange run when a partition has a new origin or an earlier leader epoch, or has disappeared or returned
      */
     PartitionMonitor(
             SourceSettings settings,
@@ -161,20 +159,21 @@ final class PartitionMonitor implements BackgroundThread.Task {
         findEnds(brokers, online.stream().map(Online::feed).toList());
     }
 
-    private static void findEnds(Brokers brokers, List<PartitionFeed> asked) {
+    private void findEnds(Brokers brokers, List<PartitionFeed> asked) {
         var served = asked.stream().map(feed -> feed.refreshes().latest()).toList();
-        // The high watermark includes open transactions: a partition that waits for one has not caught up.
-        var ends = brokers.offsets(
-                asked.stream().map(PartitionFeed::partition).toList(),
-                OffsetSpec.latest(),
-                IsolationLevel.READ_UNCOMMITTED);
+        var ends = brokers.ends(asked.stream().map(PartitionFeed::partition).toList());
+        boolean isSetBack = false;
         for (int i = 0; i < asked.size(); i++) {
             var feed = asked.get(i);
             var end = ends.get(feed.partition());
             if (end != null) {
-                feed.answered(end);
+                isSetBack |= end.leaderEpoch().map(feed.epochs()::answered).orElse(false);
+                feed.answered(end.offset()); // a partition that waits for an open transaction has not caught up
                 feed.refreshes().complete(served.get(i));
             }
+        }
+        if (isSetBack) {
+            onChange.run();
         }
     }
 

@@ -255,14 +255,13 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
             onSaved.run();
             onSavedOrClosed.run();
             if (commits) {
-                fetcher.commit(feed.partition(), at);
+                fetcher.commit(feed, at);
             }
         }
     }
 
     @Override
     public void close() {
-
         onSavedOrClosed.run();
         fetcher.close(feed);
         decoder.serdes().close();

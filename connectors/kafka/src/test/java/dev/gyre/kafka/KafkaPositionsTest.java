@@ -13,6 +13,7 @@ import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.ReadStatus;
+import dev.gyre.stream.api.Source;
 import dev.gyre.stream.testing.SourceKit;
 import dev.gyre.testsupport.Slow;
 import java.nio.file.Path;
@@ -137,12 +138,7 @@ class KafkaPositionsTest {
         var partition = topic.partition(0);
         Position.At read;
         try (var reader = topic.source().open(partition.toString(), Optional.empty())) {
-            var records = new ArrayList<String>();
-            Eventually.passes(() -> {
-                var unused = reader.poll(collecting(records), 10);
-                assertThat(records).hasSize(3);
-            });
-            read = (Position.At) Position.of(partition, Optional.of(reader.position()));
+            read = read(reader, partition, numbered("kept", 3));
         }
         assertThat(read.epoch()).isPresent();
 
@@ -151,6 +147,61 @@ class KafkaPositionsTest {
             Eventually.passes(() -> assertThatThrownBy(() -> reader.poll(collecting(new ArrayList<>()), 10))
                     .hasMessageContainingAll("truncated at offset 3", "2 offsets", "ifGone"));
         }
+    }
+
+    @Test
+    void partitionThatIsOpenedLateInAnEpochThatTheBrokersHaveLostContinuesAtIfGone() {
+        var topic = TestTopic.create("restored", 2);
+        topic.write(0, "first");
+        topic.write(1, numbered("in their place", 3));
+        var source = topic.source().ifGone(Start.earliest());
+        try (var early = source.open(topic.partition(0).toString(), Optional.empty())) {
+            var lost = inLostEpoch(read(early, topic.partition(0), "first"));
+            try (var late = source.open(topic.partition(1).toString(), Optional.of(lost))) {
+                read(late, topic.partition(1), numbered("in their place", 3));
+            }
+        }
+    }
+
+    @Test
+    void partitionIsReadAgainAfterTheCommitOfAnEpochThatTheBrokersHaveLost() {
+        var topic = TestTopic.create("restored", 2);
+        var partition = topic.partition(1);
+        topic.write(0, "other");
+        topic.write(1, "first");
+        var source = topic.source().group(topic.name());
+        try (var other = source.open(topic.partition(0).toString(), Optional.empty())) {
+            read(other, topic.partition(0), "other"); // keeps the consumer alive
+            try (var reader = source.open(partition.toString(), Optional.empty())) {
+                var lost = inLostEpoch(read(reader, partition, "first"));
+                Eventually.holds(() -> {
+                    reader.committed(lost); // fails while a new broker creates its topic of offsets
+                    return TestTopic.ask(admin ->
+                                    admin.listConsumerGroupOffsets(topic.name()).partitionsToOffsetAndMetadata())
+                            .containsKey(partition);
+                });
+            }
+            try (var again = source.open(partition.toString(), Optional.empty())) {
+                read(again, partition, "first");
+            }
+        }
+    }
+
+    /** Returns the stored form of a position as if it had been read from a later leader than the present one. */
+    private static Object inLostEpoch(Position.At position) {
+        return position.withOffset(
+                        position.offset(), Optional.of(position.epoch().orElseThrow() + 2))
+                .stored();
+    }
+
+    /** Waits for the given records, and returns the position after them. */
+    private static Position.At read(Source.Partition<String> reader, TopicPartition partition, String... expected) {
+        var records = new ArrayList<String>();
+        Eventually.passes(() -> {
+            var unused = reader.poll(collecting(records), 10);
+            assertThat(records).containsExactly(expected);
+        });
+        return (Position.At) Position.of(partition, Optional.of(reader.position()));
     }
 
     private static Output<String> collecting(List<String> records) {

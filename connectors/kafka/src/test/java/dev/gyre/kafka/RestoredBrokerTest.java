@@ -25,10 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests a source whose broker is restored from a backup, which keeps the topic's id and sets its leader epoch back. The
- * consumer accepts that epoch only because it discards its metadata when no broker answers, as it does by default.
- */
+/** Tests a source whose broker is restored from a backup, which keeps the topic's id and sets its leader epoch back. */
 @Timeout(240)
 @Slow
 class RestoredBrokerTest {
@@ -56,7 +53,10 @@ class RestoredBrokerTest {
         restartOn(disk); // each start begins a new leader epoch, so the backup's will be behind
         write("lost");
 
-        try (var job = CollectingJob.start(KafkaSource.topics(servers, TOPIC).values(StringDeserializer::new))) {
+        var source = KafkaSource.topics(servers, TOPIC)
+                .values(StringDeserializer::new)
+                .property("metadata.recovery.strategy", "none"); // by default, the outage alone resets the consumer
+        try (var job = CollectingJob.start(source)) {
             job.awaitExactly("kept", "lost");
             restartOn(backup);
             write("in its place");
