@@ -2,6 +2,7 @@ package dev.gyre.kafka;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -83,6 +84,14 @@ record ClientProperties(TreeMap<String, Object> properties) {
         return level.toLowerCase(Locale.ROOT).equals("read_uncommitted")
                 ? IsolationLevel.READ_UNCOMMITTED
                 : IsolationLevel.READ_COMMITTED;
+    }
+
+    /** Returns whether the consumer has interceptors, which may drop records or change their timestamps. */
+    boolean hasInterceptors() {
+        return text(ConsumerConfig.INTERCEPTOR_CLASSES_CONFIG)
+                .filter(classes ->
+                        !classes.isEmpty() && !classes.equals(List.of().toString()))
+                .isPresent();
     }
 
     /** Returns the timeout of an administrative request. */

@@ -12,7 +12,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.consumer.CloseOptions;
@@ -78,6 +77,8 @@ final class ConsumerThread implements BackgroundThread.Task {
     private Map<TopicPartition, FetchCursor> assigned = Map.of();
     /** Whether the consumer may know a leader epoch of an assigned partition that the brokers have lost. */
     private boolean isOutdated;
+    /** Whether the consumer may have metadata. */
+    private boolean hasPolled;
 
     private final List<FetchCursor> withSurplus = new ArrayList<>();
     /** The number of the worker's polls when the surplus arose. */
@@ -151,6 +152,7 @@ final class ConsumerThread implements BackgroundThread.Task {
         try {
             polling = consumer;
             isOutdated = false;
+            hasPolled = false;
             assigned = Map.of();
             hasChanged.set(true);
             while (!self.isClosed() && !isOutdated) {
@@ -168,6 +170,12 @@ final class ConsumerThread implements BackgroundThread.Task {
         withSurplus.removeIf(cursor -> cursor.offer() || parkIfHeldBack(cursor));
         if (hasChanged.getAndSet(false)) {
             assign(consumer);
+        }
+        long nowNanos = System.nanoTime();
+        for (var cursor : cursors.values()) {
+            if (cursor.verifyAfterOutage(nowNanos) && isAssigned(cursor)) {
+                seek(consumer, cursor);
+            }
         }
         if (isOutdated) {
             log.info("the leader epochs of {} were set back, so the positions are validated again", settings.topics());
@@ -223,7 +231,7 @@ final class ConsumerThread implements BackgroundThread.Task {
             if (origin != null) {
                 var cursor = cursors.get(feed);
                 if (cursor == null || !cursor.isCurrent()) {
-                    cursor = new FetchCursor(feed, origin);
+                    cursor = new FetchCursor(feed, origin, settings.properties());
                     cursors.put(feed, cursor);
                 }
                 if (cursor.isWanted()) {
@@ -235,18 +243,27 @@ final class ConsumerThread implements BackgroundThread.Task {
         withSurplus.retainAll(cursors.values());
         hasParked = cursors.values().stream().anyMatch(FetchCursor::isParked);
         consumer.assign(wanted.keySet());
-        wanted.forEach((partition, cursor) -> {
-            if (!cursor.equals(assigned.get(partition))) {
-                consumer.seek(partition, cursor.fetched().toKafka());
-            }
-        });
+        wanted.values().stream().filter(cursor -> !isAssigned(cursor)).forEach(cursor -> seek(consumer, cursor));
         assigned = wanted;
     }
 
+    private boolean isAssigned(FetchCursor cursor) {
+        return cursor.equals(assigned.get(cursor.feed().partition()));
+    }
+
+    private void seek(Consumer<byte[], byte[]> consumer, FetchCursor cursor) {
+        var target = cursor.target();
+        if (hasPolled) {
+            target.leaderEpoch().ifPresent(cursor.feed().epochs()::sought);
+        }
+        consumer.seek(cursor.feed().partition(), target);
+    }
+
     private void poll(Consumer<byte[], byte[]> consumer) {
+        hasPolled = true;
         try {
             var records = consumer.poll(POLL_TIMEOUT);
-            accept(records);
+            accept(consumer, records);
             for (var partition : records.partitions()) {
                 noteEnd(consumer, partition);
             }
@@ -256,28 +273,56 @@ final class ConsumerThread implements BackgroundThread.Task {
         } catch (WakeupException e) {
             log.trace("the poll was interrupted to apply changes", e);
         } catch (OffsetOutOfRangeException e) {
-            e.offsetOutOfRangePartitions()
-                    .forEach((partition, offset) -> Optional.ofNullable(assigned.get(partition))
-                            .ifPresent(cursor -> cursor.stopOutOfRange(offset, truncatedAt(e, partition))));
-            hasChanged.set(true);
-            onOutOfRange.run();
+            e.offsetOutOfRangePartitions().forEach((partition, offset) -> {
+                var cursor = assigned.get(partition);
+                if (cursor != null && cursor.isVerifying()) {
+                    verify(consumer, cursor, List.of()); // retention may have deleted just what has been read
+                } else if (cursor != null) {
+                    cursor.stopOutOfRange(offset, truncation(e, partition, offset));
+                    noteStop();
+                }
+            });
         }
     }
 
-    private static OptionalLong truncatedAt(OffsetOutOfRangeException failure, TopicPartition partition) {
+    private static Optional<String> truncation(
+            OffsetOutOfRangeException failure, TopicPartition partition, long wanted) {
         var divergence = failure instanceof LogTruncationException truncation
                 ? truncation.divergentOffsets().get(partition)
                 : null;
-        return divergence == null ? OptionalLong.empty() : OptionalLong.of(divergence.offset());
+        return Optional.ofNullable(divergence)
+                .map(at -> "its log was truncated at offset " + at.offset()
+                        + ", as after an unclean leader election or the loss of a disk, so the job has read "
+                        + (wanted - at.offset()) + " offsets that are gone or now hold other records");
     }
 
-    private void accept(ConsumerRecords<byte[], byte[]> records) {
+    private void noteStop() {
+        hasChanged.set(true);
+        onOutOfRange.run();
+    }
+
+    private void verify(
+            Consumer<byte[], byte[]> consumer, FetchCursor cursor, List<ConsumerRecord<byte[], byte[]>> records) {
+        cursor.verify(records);
+        if (cursor.isOutOfRange()) {
+            noteStop();
+        } else {
+            seek(consumer, cursor);
+        }
+    }
+
+    private void accept(Consumer<byte[], byte[]> consumer, ConsumerRecords<byte[], byte[]> records) {
         var nextOffsets = records.nextOffsets();
         var withRecords = records.partitions();
         assigned.forEach((partition, cursor) -> {
             var next = nextOffsets.get(partition);
-            if (next != null || withRecords.contains(partition)) {
-                var some = records.records(partition);
+            if (next == null && !withRecords.contains(partition)) {
+                return;
+            }
+            var some = records.records(partition);
+            if (cursor.isVerifying()) {
+                verify(consumer, cursor, some);
+            } else {
                 var last = some.isEmpty()
                         ? cursor.fetched().toKafka()
                         : new OffsetAndMetadata(
@@ -301,16 +346,23 @@ final class ConsumerThread implements BackgroundThread.Task {
     /** Lets a partition show a backlog that has arisen since the monitor's last check. */
     private void noteEnd(Consumer<byte[], byte[]> consumer, TopicPartition partition) {
         var cursor = assigned.get(partition);
-        if (cursor != null) {
+        if (cursor != null && !cursor.isOutOfRange()) {
             cursor.feed()
                     .reaches(cursor.fetchedOffset()
                             + consumer.currentLag(partition).orElse(0));
         }
     }
 
-    /** Follows the consumer past offsets that no poll has reported, because an interceptor has rebuilt the result. */
+    /**
+     * Ends the verification of a record that the log does not reach. Otherwise follows the consumer past offsets that no
+     * poll has reported, because an interceptor has rebuilt the result.
+     */
     private void catchUp(Consumer<byte[], byte[]> consumer, FetchCursor cursor) {
-        if (cursor.fetchedOffset() < cursor.feed().endOffset()) {
+        if (cursor.isVerifying()) {
+            if (cursor.feed().endOffset() == cursor.target().offset()) {
+                verify(consumer, cursor, List.of());
+            }
+        } else if (cursor.fetchedOffset() < cursor.feed().endOffset()) {
             try {
                 long offset = consumer.position(cursor.feed().partition(), Duration.ZERO);
                 if (offset > cursor.fetchedOffset()) {

@@ -7,20 +7,20 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
  * Notices when a partition's leader epoch is set back, as in a cluster that is restored from a backup. It is thread-safe.
  *
  * <p>A consumer remembers the highest epoch that it has seen in metadata, a seek or a commit, and ignores all metadata
- * with a lower one. After a setback it would wait for a leader forever, so it must be replaced. The new consumer seeks
- * before it has any metadata, and so lets the present leader validate the position.
+ * with a lower one. After a setback it would wait for a leader forever, so it must be replaced. A consumer that has no
+ * metadata yet does not remember the epoch of a seek, and lets the present leader validate the position.
  */
 final class EpochWatch {
     private static final int UNKNOWN = -1;
 
-    /** The epoch of the leader's last answer, or a higher one of a position at which reading has started since. */
+    /** The epoch of the leader's last answer, or a higher one that the consumer has sought since. */
     private int known = UNKNOWN;
 
     private boolean isSetBack;
 
-    /** Notes that the consumer is going to seek a position. */
-    synchronized void startsAt(Position.At position) {
-        known = Math.max(known, position.epoch().orElse(UNKNOWN));
+    /** Notes the epoch of a seek by a consumer that may already have metadata. */
+    synchronized void sought(int epoch) {
+        known = Math.max(known, epoch);
     }
 
     /** Notes the epoch in which the leader has answered, and returns whether that is a setback. */

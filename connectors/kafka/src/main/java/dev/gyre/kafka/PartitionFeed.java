@@ -4,7 +4,6 @@ import dev.gyre.core.Problem;
 import dev.gyre.stream.connector.ReadAhead;
 import dev.gyre.stream.connector.RefreshRequests;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +27,7 @@ final class PartitionFeed {
 
     private volatile Position.@Nullable At origin;
     private volatile long outOfRange = -1;
-    private volatile OptionalLong truncatedAt = OptionalLong.empty();
+    private volatile Optional<String> loss = Optional.empty();
     private volatile long endOffset = -1;
     private volatile long answeredNanos = System.nanoTime();
     private volatile int misses;
@@ -74,7 +73,6 @@ final class PartitionFeed {
 
     /** Makes the consumer continue at {@code position}. */
     synchronized void startAt(Position.At position) {
-        epochs.startsAt(position);
         outOfRange = -1;
         origin = position;
     }
@@ -84,9 +82,9 @@ final class PartitionFeed {
         return outOfRange;
     }
 
-    /** Returns the offset from which the log differs from what has been read, if that is the reason for {@link #outOfRange}. */
-    OptionalLong truncatedAt() {
-        return truncatedAt;
+    /** Returns how the log differs from what has been read, if that is the reason for {@link #outOfRange}. */
+    Optional<String> loss() {
+        return loss;
     }
 
     /** Returns whether {@code position} is the very object that {@link #startAt} was given last. */
@@ -96,9 +94,9 @@ final class PartitionFeed {
     }
 
     /** Notes that reading from {@code from} has stopped at {@code offset}, unless there is a newer origin. */
-    synchronized void setOutOfRange(Position.At from, long offset, OptionalLong divergence) {
+    synchronized void setOutOfRange(Position.At from, long offset, Optional<String> difference) {
         if (hasOrigin(from)) {
-            truncatedAt = divergence;
+            loss = difference;
             outOfRange = offset;
         }
     }

@@ -242,9 +242,10 @@ final class PartitionMonitor implements BackgroundThread.Task {
             long start = starts.getOrDefault(one.partition(), -1L);
             long end = request.end().isEmpty() ? Position.NO_END : ends.getOrDefault(one.partition(), -1L);
             if (start >= 0 && end >= 0) {
-                var epoch =
-                        request.position() instanceof Position.At stored ? stored.epoch() : Optional.<Integer>empty();
-                one.feed().startAt(new Position.At(one.topicId(), start, end, epoch));
+                var origin = request.position() instanceof Position.At stored
+                        ? new Position.At(one.topicId(), start, end, stored.epoch(), stored.last())
+                        : new Position.At(one.topicId(), start, end);
+                one.feed().startAt(origin);
                 onChange.run();
             }
         }
@@ -284,7 +285,7 @@ final class PartitionMonitor implements BackgroundThread.Task {
         if (first.isPresent() && last.isPresent()) {
             var why = wanted < first.get()
                     ? "retention has deleted the " + (first.get() - wanted) + " offsets in between"
-                    : describeLoss(feed, wanted);
+                    : feed.loss().orElse("the topic was re-created or has lost records");
             var end =
                     request.end().<Place>map(place -> new Place.Offsets(Map.of(one.partition(), origin.end()), place));
             replace(
@@ -295,15 +296,6 @@ final class PartitionMonitor implements BackgroundThread.Task {
                     end);
         }
         return true;
-    }
-
-    private static String describeLoss(PartitionFeed feed, long wanted) {
-        var truncatedAt = feed.truncatedAt();
-        return truncatedAt.isEmpty()
-                ? "the topic was re-created or has lost records"
-                : "its log was truncated at offset " + truncatedAt.getAsLong()
-                        + ", as after an unclean leader election or the loss of a disk, so the job has read "
-                        + (wanted - truncatedAt.getAsLong()) + " offsets that are gone or now hold other records";
     }
 
     /**

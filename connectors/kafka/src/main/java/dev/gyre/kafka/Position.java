@@ -4,6 +4,7 @@ import dev.gyre.stream.api.PermanentFailure;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
@@ -15,24 +16,35 @@ sealed interface Position {
     /** The end of a position that has none, or whose end has not been determined. */
     long NO_END = Long.MAX_VALUE;
 
+    /** The stored form of an unknown leader epoch, if other elements follow it. */
+    int NO_EPOCH = -1;
+
     /** Returns the value that a snapshot stores. */
     Object stored();
 
     /**
-     * An offset in a topic, stored as a list of its components, without an epoch that is unknown. A bare offset is accepted too.
+     * An offset in a topic, stored as a list of its components, without the unknown ones at its end. A bare offset is accepted too.
      *
      * @param offset the offset of the next record to read
      * @param end the offset at which a bounded source stops
      * @param epoch a leader epoch that has reached at least to the offset. If the brokers' log of that epoch ends earlier, it has been
      *     truncated (KIP-320)
+     * @param last the last record that has been read before the offset
      */
-    record At(String topicId, long offset, long end, Optional<Integer> epoch) implements Position {
+    record At(String topicId, long offset, long end, Optional<Integer> epoch, Optional<LastRecord> last)
+            implements Position {
         At(String topicId, long offset, long end) {
-            this(topicId, offset, end, Optional.empty());
+            this(topicId, offset, end, Optional.empty(), Optional.empty());
         }
 
+        /** Returns this position moved over offsets without records. */
         At withOffset(long next, Optional<Integer> ofEpoch) {
-            return new At(topicId, next, end, ofEpoch);
+            return new At(topicId, next, end, ofEpoch, last);
+        }
+
+        /** Returns this position moved to just after a record. */
+        At after(ConsumerRecord<?, ?> record) {
+            return new At(topicId, record.offset() + 1, end, record.leaderEpoch(), Optional.of(LastRecord.of(record)));
         }
 
         /** Returns the offset with its epoch, for seeking and committing. */
@@ -41,7 +53,11 @@ sealed interface Position {
         }
 
         At withoutEnd() {
-            return new At(topicId, offset, NO_END, epoch);
+            return new At(topicId, offset, NO_END, epoch, last);
+        }
+
+        At withoutLast() {
+            return new At(topicId, offset, end, epoch, Optional.empty());
         }
 
         boolean isAtEnd() {
@@ -55,6 +71,15 @@ sealed interface Position {
 
         @Override
         public Object stored() {
+            if (last.isPresent()) {
+                return List.of(
+                        topicId,
+                        offset,
+                        end,
+                        epoch.orElse(NO_EPOCH),
+                        last.get().offset(),
+                        last.get().timestamp());
+            }
             return epoch.isPresent() ? List.of(topicId, offset, end, epoch.get()) : List.of(topicId, offset, end);
         }
     }
@@ -99,7 +124,22 @@ sealed interface Position {
                     && parts.get(0) instanceof String topicId
                     && parts.get(1) instanceof Long offset
                     && parts.get(2) instanceof Long end
-                    && parts.get(3) instanceof Integer epoch -> new At(topicId, offset, end, Optional.of(epoch));
+                    && parts.get(3) instanceof Integer epoch ->
+                new At(topicId, offset, end, Optional.of(epoch), Optional.empty());
+            case List<?> parts
+            when parts.size() == 6
+                    && parts.get(0) instanceof String topicId
+                    && parts.get(1) instanceof Long offset
+                    && parts.get(2) instanceof Long end
+                    && parts.get(3) instanceof Integer epoch
+                    && parts.get(4) instanceof Long lastOffset
+                    && parts.get(5) instanceof Long lastTimestamp ->
+                new At(
+                        topicId,
+                        offset,
+                        end,
+                        Optional.of(epoch).filter(known -> known != NO_EPOCH),
+                        Optional.of(new LastRecord(lastOffset, lastTimestamp)));
             case Object other ->
                 throw new PermanentFailure(
                         partition.toString(),

@@ -15,6 +15,7 @@ import dev.gyre.stream.api.TransientFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -39,6 +40,7 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
     private final PartitionFeed feed;
     private final RecordDecoder<T> decoder;
     private final boolean commits;
+    private final boolean isIntercepted;
 
     /** Is run when a snapshot has a position of this partition. */
     private final Runnable onSaved;
@@ -49,6 +51,9 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
     private Optional<Problem> outage = Optional.empty();
 
     private @Nullable FetchedBatch batch;
+    /** The position after the preceding batch. The first batch is empty, and needs none. */
+    private Position.@Nullable At beforeBatch;
+
     private List<ConsumerRecord<byte[], byte[]>> records = List.of();
     private int taken;
     private int idle;
@@ -68,6 +73,7 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
         this.feed = feed;
         this.decoder = decoder;
         this.commits = settings.properties().group().isPresent();
+        this.isIntercepted = settings.properties().hasInterceptors();
     }
 
     @Override
@@ -102,6 +108,7 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
     }
 
     private void setBatch(FetchedBatch next) {
+        beforeBatch = batch == null ? null : batch.after();
         batch = next;
         records = next.records();
         taken = 0;
@@ -230,11 +237,13 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
             var origin = feed.origin();
             return origin == null ? feed.request().position() : origin;
         }
-        return taken < records.size()
-                ? batch.after()
-                        .withOffset(
-                                records.get(taken).offset(), records.get(taken).leaderEpoch())
-                : batch.after();
+        if (taken == records.size()) {
+            return batch.after();
+        }
+        var emitted =
+                taken == 0 ? Objects.requireNonNull(beforeBatch) : batch.after().after(records.get(taken - 1));
+        var next = records.get(taken);
+        return emitted.withOffset(next.offset(), next.leaderEpoch());
     }
 
     /**
@@ -246,7 +255,11 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
         boolean keepsEnd = !isFinished
                 && settings.end().filter(end -> end.uses(Place.Latest.class)).isPresent();
         var position = current();
-        return (position instanceof Position.At at && !keepsEnd ? at.withoutEnd() : position).stored();
+        if (position instanceof Position.At at) {
+            var verifiable = isIntercepted ? at.withoutLast() : at;
+            return (keepsEnd ? verifiable : verifiable.withoutEnd()).stored();
+        }
+        return position.stored();
     }
 
     @Override

@@ -53,6 +53,11 @@ record CollectingJob(LocalJob running, Collection<String> records) implements Au
                         .anyMatch(found -> found.is(code) && found.text().contains(value)));
     }
 
+    void awaitNoNotice(OperatorProblem code) {
+        Eventually.passes(() ->
+                assertThat(running.fetchStatus().join().orThrow().findings()).noneMatch(found -> found.is(code)));
+    }
+
     @Override
     public void close() {
         running.close();

@@ -144,7 +144,7 @@ class KafkaPositionsTest {
 
         var lost = read.withOffset(5, read.epoch()).stored();
         try (var reader = topic.source().open(partition.toString(), Optional.of(lost))) {
-            Eventually.passes(() -> assertThatThrownBy(() -> reader.poll(collecting(new ArrayList<>()), 10))
+            Eventually.passes(() -> assertThatThrownBy(() -> reader.poll(new Collected(), 10))
                     .hasMessageContainingAll("truncated at offset 3", "2 offsets", "ifGone"));
         }
     }
@@ -189,33 +189,18 @@ class KafkaPositionsTest {
 
     /** Returns the stored form of a position as if it had been read from a later leader than the present one. */
     private static Object inLostEpoch(Position.At position) {
-        return position.withOffset(
-                        position.offset(), Optional.of(position.epoch().orElseThrow() + 2))
-                .stored();
+        var epoch = position.epoch().map(present -> present + 2);
+        return new Position.At(position.topicId(), position.offset(), position.end(), epoch, Optional.empty()).stored();
     }
 
     /** Waits for the given records, and returns the position after them. */
     private static Position.At read(Source.Partition<String> reader, TopicPartition partition, String... expected) {
         var records = new ArrayList<String>();
         Eventually.passes(() -> {
-            var unused = reader.poll(collecting(records), 10);
+            var unused = reader.poll(new Collected(records), 10);
             assertThat(records).containsExactly(expected);
         });
         return (Position.At) Position.of(partition, Optional.of(reader.position()));
-    }
-
-    private static Output<String> collecting(List<String> records) {
-        return new Output<>() {
-            @Override
-            public void emit(String value) {
-                records.add(value);
-            }
-
-            @Override
-            public void emit(String value, long time) {
-                records.add(value);
-            }
-        };
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.gyre.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Time;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,35 +36,97 @@ class RestoredBrokerTest {
     private final TestBroker.Ports ports = TestBroker.Ports.free();
     private final String servers = TestBroker.LOOPBACK + ":" + ports.plain();
     private final Map<String, Object> client = Map.of("bootstrap.servers", servers);
+    private final KafkaSource<String> source =
+            KafkaSource.topics(servers, TOPIC).values(StringDeserializer::new);
     private @Nullable KafkaRaftServer broker;
 
-    @Test
-    void runningJobFailsInsteadOfWaiting(@TempDir Path folder)
-            throws IOException, InterruptedException, ExecutionException {
-        var disk = folder.resolve("disk");
-        var backup = folder.resolve("backup");
-        TestBroker.format(disk, 1, Uuid.randomUuid().toString());
-        restartOn(disk);
+    @TempDir
+    private Path folder;
+
+    private Path disk() {
+        return folder.resolve("disk");
+    }
+
+    private Path backup() {
+        return folder.resolve("backup");
+    }
+
+    @BeforeEach
+    void takeBackup() throws IOException, InterruptedException, ExecutionException {
+        TestBroker.format(disk(), 1, Uuid.randomUuid().toString());
+        restartOn(disk());
         try (var admin = Admin.create(client)) {
             admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 1))).all().get();
         }
         write("kept");
         stop();
-        copy(disk, backup);
-        restartOn(disk);
-        restartOn(disk); // each start begins a new leader epoch, so the backup's will be behind
+        copy(disk(), backup());
+    }
+
+    @Test
+    void runningJobFailsInsteadOfWaitingForALostEpoch() throws InterruptedException, ExecutionException {
+        restartOn(disk());
+        restartOn(disk()); // each start begins a new leader epoch, so the backup's will be behind
         write("lost");
 
-        var source = KafkaSource.topics(servers, TOPIC)
-                .values(StringDeserializer::new)
-                .property("metadata.recovery.strategy", "none"); // by default, the outage alone resets the consumer
-        try (var job = CollectingJob.start(source)) {
+        // With the default strategy, the outage alone makes the consumer forget the epoch.
+        try (var job = CollectingJob.start(source.property("metadata.recovery.strategy", "none"))) {
             job.awaitExactly("kept", "lost");
-            restartOn(backup);
+            restartOn(backup());
             write("in its place");
 
             assertThat(job.awaitFailure()).hasMessageContainingAll("orders-0", "at offset 2", "ifGone");
         }
+    }
+
+    @Test
+    void runningJobSurvivesAnOutageAndNoticesOtherRecordsInTheSameEpoch()
+            throws InterruptedException, ExecutionException {
+        divergeInOneEpoch();
+        try (var job = CollectingJob.start(source)) {
+            job.awaitExactly("kept", "lost");
+            restartAfterOutage(disk(), job);
+            job.awaitNoNotice(OperatorProblem.PARTITION_UNREACHABLE);
+
+            restartAfterOutage(backup(), job);
+
+            Eventually.holds(
+                    () -> job.running().failure().isPresent() || job.records().size() > 2);
+            assertThat(job.records()).containsExactly("kept", "lost");
+            assertThat(job.awaitFailure()).hasMessageContainingAll("orders-0", "offset 1 now holds another record");
+        }
+    }
+
+    @Test
+    void restartedJobNoticesOtherRecordsInTheSameEpoch() throws InterruptedException, ExecutionException {
+        var data = folder.resolve("job");
+        divergeInOneEpoch();
+        try (var job = CollectingJob.start(source, data)) {
+            job.awaitExactly("kept", "lost");
+            job.snapshot();
+        }
+        restartOn(backup());
+
+        try (var job = CollectingJob.start(source.ifGone(Start.earliest()), data)) {
+            Eventually.holds(() -> job.records().contains("after it"));
+            job.awaitExactly("kept", "in its place", "after it");
+            job.awaitNotice(OperatorProblem.OFFSET_RESET, "offset 1 now holds another record");
+        }
+    }
+
+    /** Writes different records to the disk and to its backup, in epochs of the same number. The broker then runs on the disk. */
+    private void divergeInOneEpoch() throws InterruptedException, ExecutionException {
+        restartOn(backup());
+        write("in its place");
+        write("after it");
+        restartOn(disk());
+        write("lost");
+    }
+
+    private void restartAfterOutage(Path disk, CollectingJob job) {
+        stop();
+        job.awaitNotice(OperatorProblem.PARTITION_UNREACHABLE, TOPIC);
+        restartOn(disk);
     }
 
     private void restartOn(Path disk) {

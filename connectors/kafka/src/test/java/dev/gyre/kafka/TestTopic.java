@@ -150,17 +150,19 @@ record TestTopic(String brokers, String name, int partitions) {
         return all;
     }
 
-    /**
-     * Returns the committed values once no transaction is open. The brokers confirm a commit before they have written its
-     * markers to the partitions.
-     */
+    /** Returns the committed values once no transaction is open. */
     List<String> settledValues() {
+        awaitMarkers();
+        return values();
+    }
+
+    /** Waits until no transaction is open. The brokers confirm a commit before they have written its markers to the partitions. */
+    void awaitMarkers() {
         var all = IntStream.range(0, partitions).mapToObj(this::partition).toList();
         try (var admin = new Brokers(ClientProperties.at(brokers))) {
             Eventually.holds(() -> admin.offsets(all, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED)
                     .equals(admin.offsets(all, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED)));
         }
-        return values();
     }
 
     /** Returns the numbers from 0 on, each after {@code prefix}. */
