@@ -52,6 +52,14 @@ class AvroSchemasTest {
     }
 
     @Test
+    void unpairedSurrogateIsRefusedWithItsComponent() {
+        record Note(String text) {}
+        var serializer = registry.avro(Note.class).valueSerializer();
+        assertThatThrownBy(() -> serializer.serialize("topic", new Note("\ud83d")))
+                .hasMessageContainingAll("Note.text", "unpaired surrogate");
+    }
+
+    @Test
     void invalidNamesAreReadButNotRegistered() {
         record Id(long rowId) {}
         var schema = row("{'name': 'row-id', 'type': 'long'}").replace("Row", "eu-1.Value");

@@ -49,6 +49,16 @@ class ProtobufSchemasTest {
     }
 
     @Test
+    void unpairedSurrogateIsRefusedWithItsComponent() {
+        record Note(String text) {}
+        var serializer = registry.protobuf(Note.class)
+                .schema(PROTO3 + "message Note { string text = 1; }")
+                .valueSerializer();
+        assertThatThrownBy(() -> serializer.serialize("topic", new Note("\ud83d")))
+                .hasMessageContainingAll("Note.text", "unpaired surrogate");
+    }
+
+    @Test
     void builtInImportsNeedNoReferences() {
         record Money(String currencyCode, long units) {}
         record Span(long seconds) {}
