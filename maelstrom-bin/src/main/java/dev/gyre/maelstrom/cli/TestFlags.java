@@ -141,11 +141,6 @@ final class TestFlags {
         return Optional.ofNullable(seed);
     }
 
-    /** Returns whether the nodes' logs are printed. */
-    boolean logsNodes() {
-        return logs.logStderr;
-    }
-
     int testCount() {
         return testCount;
     }
