@@ -57,8 +57,9 @@ final class ConsumerThread implements BackgroundThread.Task {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final SourceSettings settings;
+    private final LogView view;
     private final Collection<PartitionFeed> feeds;
-    private final Runnable onOutOfRange;
+    private final Runnable onStop;
     private final Map<TopicPartition, OffsetAndMetadata> toCommit = new ConcurrentHashMap<>();
     private final AtomicBoolean hasChanged = new AtomicBoolean();
     private volatile @Nullable Consumer<byte[], byte[]> polling;
@@ -87,12 +88,13 @@ final class ConsumerThread implements BackgroundThread.Task {
     /**
      * Creates the task for a live view of a worker's partitions.
      *
-     * @param onOutOfRange run when a partition has stopped at an offset that is out of range
+     * @param onStop run when a partition has a {@link Stop}
      */
-    ConsumerThread(SourceSettings settings, Collection<PartitionFeed> feeds, Runnable onOutOfRange) {
+    ConsumerThread(SourceSettings settings, Collection<PartitionFeed> feeds, Runnable onStop) {
         this.settings = settings;
+        this.view = LogView.of(settings.properties());
         this.feeds = feeds;
-        this.onOutOfRange = onOutOfRange;
+        this.onStop = onStop;
     }
 
     /** Makes the thread look at its partitions again. */
@@ -231,7 +233,7 @@ final class ConsumerThread implements BackgroundThread.Task {
             if (origin != null) {
                 var cursor = cursors.get(feed);
                 if (cursor == null || !cursor.isCurrent()) {
-                    cursor = new FetchCursor(feed, origin, settings.properties());
+                    cursor = new FetchCursor(feed, origin, view);
                     cursors.put(feed, cursor);
                 }
                 if (cursor.isWanted()) {
@@ -276,9 +278,10 @@ final class ConsumerThread implements BackgroundThread.Task {
             e.offsetOutOfRangePartitions().forEach((partition, offset) -> {
                 var cursor = assigned.get(partition);
                 if (cursor != null && cursor.isVerifying()) {
-                    verify(consumer, cursor, List.of()); // retention may have deleted just what has been read
+                    cursor.endVerification(); // retention may have deleted just what has been read
+                    seek(consumer, cursor);
                 } else if (cursor != null) {
-                    cursor.stopOutOfRange(offset, truncation(e, partition, offset));
+                    cursor.stop(new Stop(offset, truncation(e, partition, offset)));
                     noteStop();
                 }
             });
@@ -298,39 +301,41 @@ final class ConsumerThread implements BackgroundThread.Task {
 
     private void noteStop() {
         hasChanged.set(true);
-        onOutOfRange.run();
-    }
-
-    private void verify(
-            Consumer<byte[], byte[]> consumer, FetchCursor cursor, List<ConsumerRecord<byte[], byte[]>> records) {
-        cursor.verify(records);
-        if (cursor.isOutOfRange()) {
-            noteStop();
-        } else {
-            seek(consumer, cursor);
-        }
+        onStop.run();
     }
 
     private void accept(Consumer<byte[], byte[]> consumer, ConsumerRecords<byte[], byte[]> records) {
         var nextOffsets = records.nextOffsets();
-        var withRecords = records.partitions();
         assigned.forEach((partition, cursor) -> {
             var next = nextOffsets.get(partition);
-            if (next == null && !withRecords.contains(partition)) {
+            var some = records.records(partition);
+            if (next == null && some.isEmpty()) {
                 return;
             }
-            var some = records.records(partition);
+            var after = next != null
+                    ? next
+                    : new OffsetAndMetadata(
+                            some.getLast().offset() + 1, some.getLast().leaderEpoch(), "");
             if (cursor.isVerifying()) {
-                verify(consumer, cursor, some);
+                verify(consumer, cursor, some, after.offset());
             } else {
-                var last = some.isEmpty()
-                        ? cursor.fetched().toKafka()
-                        : new OffsetAndMetadata(
-                                some.getLast().offset() + 1, some.getLast().leaderEpoch(), "");
-                accept(cursor, some, next == null ? last : next);
+                accept(cursor, some, after);
             }
         });
         surplusSince = polls;
+    }
+
+    private void verify(
+            Consumer<byte[], byte[]> consumer,
+            FetchCursor cursor,
+            List<ConsumerRecord<byte[], byte[]>> records,
+            long next) {
+        cursor.verify(records, next);
+        if (cursor.isStopped()) {
+            noteStop();
+        } else {
+            seek(consumer, cursor);
+        }
     }
 
     private void accept(FetchCursor cursor, List<ConsumerRecord<byte[], byte[]>> records, OffsetAndMetadata next) {
@@ -346,7 +351,7 @@ final class ConsumerThread implements BackgroundThread.Task {
     /** Lets a partition show a backlog that has arisen since the monitor's last check. */
     private void noteEnd(Consumer<byte[], byte[]> consumer, TopicPartition partition) {
         var cursor = assigned.get(partition);
-        if (cursor != null && !cursor.isOutOfRange()) {
+        if (cursor != null && !cursor.isStopped()) {
             cursor.feed()
                     .reaches(cursor.fetchedOffset()
                             + consumer.currentLag(partition).orElse(0));
@@ -360,7 +365,8 @@ final class ConsumerThread implements BackgroundThread.Task {
     private void catchUp(Consumer<byte[], byte[]> consumer, FetchCursor cursor) {
         if (cursor.isVerifying()) {
             if (cursor.feed().endOffset() == cursor.target().offset()) {
-                verify(consumer, cursor, List.of());
+                cursor.endVerification();
+                seek(consumer, cursor);
             }
         } else if (cursor.fetchedOffset() < cursor.feed().endOffset()) {
             try {

@@ -4,24 +4,27 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.IsolationLevel;
 
 /**
  * The consumer's progress in one partition, from one origin on. It passes polled records to the partition's queue as
  * far as that has room, and holds the rest, the <em>surplus</em>. It is confined to the {@link ConsumerThread}.
  *
  * <p>At its origin and after an outage, it first <em>verifies</em> the position: the consumer fetches the {@link LastRecord}
- * again, and then returns to the position, which the leader validates by its epoch. What interceptors
- * return is not what the log holds, so with them only the epoch is checked.
+ * again, or for the first time if the position has none. It then returns to the position, which the leader validates by
+ * its epoch.
  */
 final class FetchCursor {
+    /** How far before a position its last record is looked for. The marker of a transaction may lie in between. */
+    private static final int LOOKBACK = 2;
+
     /** After how long without a sign of the leader there may have been a restore. No broker restarts faster. */
     private static final long OUTAGE_NANOS = 2 * PartitionMonitor.INTERVAL.toNanos();
 
+    private static final String CAUSES = ", as after an unclean leader election or a restore from a backup";
+
     private final PartitionFeed feed;
     private final Position.At origin;
-    private final IsolationLevel isolation;
-    private final boolean isIntercepted;
+    private final LogView view;
     /** The position after the last queued record. */
     private Position.At queued;
 
@@ -29,22 +32,19 @@ final class FetchCursor {
     /** The consumer's position after the surplus. */
     private Position.At fetched;
 
-    /** The record that the consumer is fetching again. */
-    private Optional<LastRecord> toVerify;
-
+    private boolean isVerifying;
     private long polledNanos = System.nanoTime();
     private boolean isParked;
-    private boolean isOutOfRange;
+    private boolean isStopped;
 
     /** Creates a cursor, and moves the reader's position to {@code origin} once it has emitted what is queued. */
-    FetchCursor(PartitionFeed feed, Position.At origin, ClientProperties properties) {
+    FetchCursor(PartitionFeed feed, Position.At origin, LogView view) {
         this.feed = feed;
         this.origin = origin;
         this.queued = origin;
         this.fetched = origin;
-        this.isolation = properties.isolation();
-        this.isIntercepted = properties.hasInterceptors();
-        this.toVerify = isIntercepted ? Optional.empty() : origin.last();
+        this.view = view;
+        this.isVerifying = canVerify();
         feed.queue().add(new FetchedBatch(List.of(), origin), 0);
     }
 
@@ -62,17 +62,20 @@ final class FetchCursor {
         return fetched.offset();
     }
 
-    Position.At fetched() {
-        return fetched;
-    }
-
     /** Returns where the consumer must seek to continue. */
     OffsetAndMetadata target() {
-        return toVerify.map(last -> new OffsetAndMetadata(last.offset())).orElseGet(fetched::toKafka);
+        return isVerifying
+                ? new OffsetAndMetadata(
+                        fetched.last().map(LastRecord::offset).orElse(Math.max(0, fetched.offset() - LOOKBACK)))
+                : fetched.toKafka();
     }
 
     boolean isVerifying() {
-        return toVerify.isPresent();
+        return isVerifying;
+    }
+
+    private boolean canVerify() {
+        return !view.isIntercepted() && fetched.offset() > 0;
     }
 
     /**
@@ -80,36 +83,50 @@ final class FetchCursor {
      * consumer reconnects without notice. Returns whether the {@link #target} has changed.
      */
     boolean verifyAfterOutage(long nowNanos) {
-        if (isVerifying() || nowNanos - polledNanos < OUTAGE_NANOS || feed.silentNanos() < OUTAGE_NANOS) {
+        if (isVerifying || nowNanos - polledNanos < OUTAGE_NANOS || feed.silentNanos() < OUTAGE_NANOS) {
             return false;
         }
-        toVerify = isIntercepted ? Optional.empty() : fetched.last();
-        return isVerifying();
+        isVerifying = canVerify();
+        return isVerifying;
+    }
+
+    /** Ends a verification without a result, because the log does not have the {@link #target}. */
+    void endVerification() {
+        isVerifying = false;
+        polledNanos = System.nanoTime();
     }
 
     /**
-     * Ends a verification, and stops the cursor if the log has been replaced.
+     * Ends a verification, and stops the cursor if the log has changed.
      *
-     * @param records what a poll has returned from the {@link #target} on. A record that is gone proves nothing
+     * @param records what a poll has returned from the {@link #target} up to the offset {@code next}
      */
-    void verify(List<ConsumerRecord<byte[], byte[]>> records) {
-        var last = toVerify.orElseThrow();
-        toVerify = Optional.empty();
-        polledNanos = System.nanoTime();
-        records.stream()
+    void verify(List<ConsumerRecord<byte[], byte[]>> records, long next) {
+        endVerification();
+        var found = records.stream()
                 .takeWhile(record -> record.offset() < fetched.offset())
-                .filter(record -> last.isContradictedBy(record, isolation))
-                .findFirst()
-                .ifPresent(other -> stopOutOfRange(
-                        fetched.offset(),
-                        Optional.of("offset " + other.offset() + " now holds another record than when the job read it,"
-                                + " as after an unclean leader election or a restore from a backup")));
+                .reduce((earlier, later) -> later)
+                .flatMap(view::identify);
+        var expected = fetched.last();
+        if (expected.isEmpty()) {
+            if (found.isPresent() && next >= fetched.offset()) {
+                fetched = fetched.withLast(found);
+                add(List.of(), fetched, 0);
+            }
+        } else if (found.isEmpty()) {
+            var loss = "the record that the job has read at offset "
+                    + expected.get().offset() + " is gone" + CAUSES;
+            stop(new Stop(fetched.offset(), Optional.of(loss), Optional.of(fetched.withLast(Optional.empty()))));
+        } else if (!found.equals(expected)) {
+            var loss = "offset " + found.get().offset() + " now holds another record" + CAUSES;
+            stop(new Stop(fetched.offset(), Optional.of(loss)));
+        }
     }
 
     /** Returns whether the consumer should fetch from this partition. A parked one is resumed if its queue has room. */
     boolean isWanted() {
         isParked = isParked && feed.queue().room() == 0;
-        return !isParked && !isOutOfRange && !feed.isMissing() && !fetched.isAtEnd();
+        return !isParked && !isStopped && !feed.isMissing() && !fetched.isAtEnd();
     }
 
     /** Accepts the result of a poll, after which the consumer is at {@code next}. There must be no surplus. */
@@ -121,8 +138,8 @@ final class FetchCursor {
         }
         surplus = count == records.size() ? records : records.subList(0, count);
         long gap = firstOffsetNotIn(surplus, fetched.offset());
-        fetched = (count == 0 ? fetched : fetched.after(surplus.getLast()))
-                .withOffset(Math.min(next.offset(), origin.end()), next.leaderEpoch());
+        fetched = fetched.withOffset(Math.min(next.offset(), origin.end()), next.leaderEpoch())
+                .withLast(count == 0 ? fetched.last() : view.identify(surplus.getLast()));
         if (gap < fetched.offset()) {
             feed.tombstones().skipped(gap);
         }
@@ -158,10 +175,14 @@ final class FetchCursor {
             boolean isAll = count == surplus.size();
             // A copy, because a view would keep all records of the poll in memory.
             var batch = List.copyOf(surplus.subList(0, count));
-            add(batch, isAll ? fetched : queued.after(batch.getLast()), bytes);
+            add(batch, isAll ? fetched : after(batch.getLast()), bytes);
             surplus = isAll ? List.of() : surplus.subList(count, surplus.size());
         }
         return true;
+    }
+
+    private Position.At after(ConsumerRecord<byte[], byte[]> record) {
+        return queued.withOffset(record.offset() + 1, record.leaderEpoch()).withLast(view.identify(record));
     }
 
     private void add(List<ConsumerRecord<byte[], byte[]>> records, Position.At next, long bytes) {
@@ -177,16 +198,17 @@ final class FetchCursor {
     void park() {
         surplus = List.of();
         fetched = queued;
+        isVerifying &= canVerify();
         isParked = true;
     }
 
-    boolean isOutOfRange() {
-        return isOutOfRange;
+    boolean isStopped() {
+        return isStopped;
     }
 
-    /** Stops at an offset that the partition lacks or has lost, until the monitor sets a new origin. */
-    void stopOutOfRange(long offset, Optional<String> loss) {
-        isOutOfRange = true;
-        feed.setOutOfRange(origin, offset, loss);
+    /** Stops until the monitor sets a new origin. */
+    void stop(Stop reason) {
+        isStopped = true;
+        feed.stopped(origin, reason);
     }
 }

@@ -19,10 +19,12 @@ import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.InvalidPidMappingException;
+import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -163,6 +165,11 @@ final class KafkaErrors {
         return switch (cause) {
             case UnknownTopicOrPartitionException unknown ->
                 "there is no such topic (" + unknown.getMessage() + "): create it, or correct the name";
+            case InvalidTopicException invalid ->
+                "a name is not valid (" + invalid.getMessage()
+                        + "): give each topic as an argument of its own, with only letters, digits, '.', '_' and '-'";
+            case UnsupportedVersionException unsupported ->
+                unsupported + ". Check that the address is that of a broker, and not of a controller";
             case AuthorizationException refused ->
                 "permission is denied" + resource(refused) + " (" + refused.getMessage()
                         + "). Grant it to the job's user";

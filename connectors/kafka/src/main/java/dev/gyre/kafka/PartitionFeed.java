@@ -26,8 +26,8 @@ final class PartitionFeed {
     private final RefreshRequests refreshes = new RefreshRequests();
 
     private volatile Position.@Nullable At origin;
-    private volatile long outOfRange = -1;
-    private volatile Optional<String> loss = Optional.empty();
+    private volatile Optional<Stop> stop = Optional.empty();
+    private volatile long highWatermark = -1;
     private volatile long endOffset = -1;
     private volatile long answeredNanos = System.nanoTime();
     private volatile int misses;
@@ -73,18 +73,14 @@ final class PartitionFeed {
 
     /** Makes the consumer continue at {@code position}. */
     synchronized void startAt(Position.At position) {
-        outOfRange = -1;
+        stop = Optional.empty();
+        highWatermark = -1;
         origin = position;
     }
 
-    /** Returns the offset at which the consumer has stopped because the partition lacks it, or a negative number. */
-    long outOfRange() {
-        return outOfRange;
-    }
-
-    /** Returns how the log differs from what has been read, if that is the reason for {@link #outOfRange}. */
-    Optional<String> loss() {
-        return loss;
+    /** Returns why the consumer has stopped, until there is a new origin. */
+    Optional<Stop> stop() {
+        return stop;
     }
 
     /** Returns whether {@code position} is the very object that {@link #startAt} was given last. */
@@ -93,12 +89,16 @@ final class PartitionFeed {
         return origin == position;
     }
 
-    /** Notes that reading from {@code from} has stopped at {@code offset}, unless there is a newer origin. */
-    synchronized void setOutOfRange(Position.At from, long offset, Optional<String> difference) {
+    /** Notes that reading from {@code from} has stopped, unless there is a newer origin. */
+    synchronized void stopped(Position.At from, Stop reason) {
         if (hasOrigin(from)) {
-            loss = difference;
-            outOfRange = offset;
+            stop = Optional.of(reason);
         }
+    }
+
+    /** Returns whether the leader's last answer since the origin was set has put the end of the log at an offset. */
+    boolean endsAt(long offset) {
+        return highWatermark == offset;
     }
 
     /** Returns the latest known high watermark, or a negative number. */
@@ -107,8 +107,9 @@ final class PartitionFeed {
     }
 
     /** Notes that the partition's leader has reported its high watermark. */
-    void answered(long highWatermark) {
-        endOffset = highWatermark;
+    void answered(long end) {
+        highWatermark = end;
+        endOffset = end;
         answeredNanos = System.nanoTime();
     }
 

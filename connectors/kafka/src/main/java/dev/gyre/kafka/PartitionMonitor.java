@@ -42,6 +42,7 @@ final class PartitionMonitor implements BackgroundThread.Task {
     private static final Duration REFRESH_PAUSE = Duration.ofMillis(10);
 
     private final SourceSettings settings;
+    private final LogView view;
     private final FirstEnds firstEnds;
     private final Collection<PartitionFeed> feeds;
     private final Runnable onChange;
@@ -69,6 +70,7 @@ final class PartitionMonitor implements BackgroundThread.Task {
             Runnable onChange) {
         this.lister = lister;
         this.settings = settings;
+        this.view = LogView.of(settings.properties());
         this.firstEnds = firstEnds;
         this.feeds = feeds;
         this.onChange = onChange;
@@ -143,7 +145,7 @@ final class PartitionMonitor implements BackgroundThread.Task {
             } else if (hasLeader(topic, feed.partition())) {
                 var one = new Online(feed, id(topic));
                 online.add(one);
-                if (!replaceIfUnusable(finder, one) && feed.origin() == null) {
+                if (!replaceIfUnusable(brokers, finder, one) && feed.origin() == null) {
                     unresolved.add(one);
                 }
             }
@@ -243,7 +245,12 @@ final class PartitionMonitor implements BackgroundThread.Task {
             long end = request.end().isEmpty() ? Position.NO_END : ends.getOrDefault(one.partition(), -1L);
             if (start >= 0 && end >= 0) {
                 var origin = request.position() instanceof Position.At stored
-                        ? new Position.At(one.topicId(), start, end, stored.epoch(), stored.last())
+                        ? new Position.At(
+                                one.topicId(),
+                                start,
+                                end,
+                                stored.epoch(),
+                                stored.last().filter(view::canFind))
                         : new Position.At(one.topicId(), start, end);
                 one.feed().startAt(origin);
                 onChange.run();
@@ -264,7 +271,7 @@ final class PartitionMonitor implements BackgroundThread.Task {
     }
 
     /** Returns whether a partition's position is unusable, and if so, applies the source's {@code ifGone}. */
-    private boolean replaceIfUnusable(OffsetFinder finder, Online one) {
+    private boolean replaceIfUnusable(Brokers brokers, OffsetFinder finder, Online one) {
         var feed = one.feed();
         var origin = feed.origin();
         var request = feed.request();
@@ -272,20 +279,29 @@ final class PartitionMonitor implements BackgroundThread.Task {
         if (position instanceof Position.At at && at.isInOtherTopicThan(one.topicId())) {
             var why = "the job's position is in the topic with id " + at.topicId() + ", but the topic has id "
                     + one.topicId() + ": it was deleted and created again, or these brokers are another cluster";
-            replace(finder, one, "cannot be resumed, because " + why, settings.end());
+            replace(finder, one, "cannot be resumed, because " + why, settings.end(), -1);
             return true;
         }
         setExists(feed, true);
-        long wanted = feed.outOfRange();
-        if (origin == null || wanted < 0) {
+        var stop = feed.stop().orElse(null);
+        if (origin == null || stop == null) {
             return false;
         }
+        if (stop.ifCompacted().isPresent()
+                && brokers.tombstoneRetention(one.partition().topic()).isPresent()) {
+            feed.startAt(stop.ifCompacted().get());
+            onChange.run();
+            return true;
+        }
+        long wanted = stop.offset();
         var first = offset(finder, new Place.Earliest(), one);
         var last = offset(finder, new Place.Latest(), one);
         if (first.isPresent() && last.isPresent()) {
             var why = wanted < first.get()
                     ? "retention has deleted the " + (first.get() - wanted) + " offsets in between"
-                    : feed.loss().orElse("the topic was re-created or has lost records");
+                    : stop.loss()
+                            .orElse(
+                                    "the log did not reach that offset, so it has lost records, the topic was re-created, or the offset is wrong");
             var end =
                     request.end().<Place>map(place -> new Place.Offsets(Map.of(one.partition(), origin.end()), place));
             replace(
@@ -293,7 +309,8 @@ final class PartitionMonitor implements BackgroundThread.Task {
                     one,
                     "cannot be resumed at offset " + wanted + ", because the partition has offsets from " + first.get()
                             + " to " + last.get() + ": " + why,
-                    end);
+                    end,
+                    stop.loss().isPresent() && wanted <= last.get() && wanted >= first.get() ? -1 : wanted);
         }
         return true;
     }
@@ -301,22 +318,24 @@ final class PartitionMonitor implements BackgroundThread.Task {
     /**
      * Continues a partition at the source's {@code ifGone}, unless its leader does not answer.
      *
+     * @param missing an offset that the partition lacks, or a negative number
      * @throws PermanentFailure if the source has none, because records would be skipped or repeated silently
      */
-    private void replace(OffsetFinder finder, Online one, String problem, Optional<Place> until) {
+    private void replace(OffsetFinder finder, Online one, String problem, Optional<Place> until, long missing) {
         var name = one.partition().toString();
         var instead = settings.ifGone()
-                .orElseThrow(() -> new PermanentFailure(
-                        name,
-                        problem + ". To continue anyway, restart the job with ifGone(Start.earliest()) or another"
-                                + " start on its source"));
+                .orElseThrow(
+                        () -> new PermanentFailure(
+                                name,
+                                problem + ". To continue anyway, restart the job with ifGone(…) on its source:"
+                                        + " Start.earliest() reads the whole partition again, and Start.at(time) only its later records"));
         var start = offset(finder, instead, one);
         var end = until.isEmpty() ? Optional.of(Position.NO_END) : offset(finder.forEnds(), until.get(), one);
         if (start.isEmpty() || end.isEmpty()) {
             return;
         }
         boolean isFixed = instead.uses(Place.Offsets.class) || instead.uses(Place.Committed.class);
-        if (isFixed && start.get() == one.feed().outOfRange()) {
+        if (isFixed && start.get() == missing) {
             throw new PermanentFailure(name, problem + ". ifGone(…) leads to the same offset: give it another start");
         }
         one.feed()

@@ -4,7 +4,6 @@ import dev.gyre.stream.api.PermanentFailure;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
@@ -29,7 +28,7 @@ sealed interface Position {
      * @param end the offset at which a bounded source stops
      * @param epoch a leader epoch that has reached at least to the offset. If the brokers' log of that epoch ends earlier, it has been
      *     truncated (KIP-320)
-     * @param last the last record that has been read before the offset
+     * @param last the last record before the offset
      */
     record At(String topicId, long offset, long end, Optional<Integer> epoch, Optional<LastRecord> last)
             implements Position {
@@ -42,9 +41,8 @@ sealed interface Position {
             return new At(topicId, next, end, ofEpoch, last);
         }
 
-        /** Returns this position moved to just after a record. */
-        At after(ConsumerRecord<?, ?> record) {
-            return new At(topicId, record.offset() + 1, end, record.leaderEpoch(), Optional.of(LastRecord.of(record)));
+        At withLast(Optional<LastRecord> record) {
+            return new At(topicId, offset, end, epoch, record);
         }
 
         /** Returns the offset with its epoch, for seeking and committing. */
@@ -54,10 +52,6 @@ sealed interface Position {
 
         At withoutEnd() {
             return new At(topicId, offset, NO_END, epoch, last);
-        }
-
-        At withoutLast() {
-            return new At(topicId, offset, end, epoch, Optional.empty());
         }
 
         boolean isAtEnd() {
@@ -71,14 +65,8 @@ sealed interface Position {
 
         @Override
         public Object stored() {
-            if (last.isPresent()) {
-                return List.of(
-                        topicId,
-                        offset,
-                        end,
-                        epoch.orElse(NO_EPOCH),
-                        last.get().offset(),
-                        last.get().timestamp());
+            if (last.orElse(null) instanceof LastRecord(long lastOffset, int checksum, boolean isUncommitted)) {
+                return List.of(topicId, offset, end, epoch.orElse(NO_EPOCH), lastOffset, checksum, isUncommitted);
             }
             return epoch.isPresent() ? List.of(topicId, offset, end, epoch.get()) : List.of(topicId, offset, end);
         }
@@ -127,19 +115,20 @@ sealed interface Position {
                     && parts.get(3) instanceof Integer epoch ->
                 new At(topicId, offset, end, Optional.of(epoch), Optional.empty());
             case List<?> parts
-            when parts.size() == 6
+            when parts.size() == 7
                     && parts.get(0) instanceof String topicId
                     && parts.get(1) instanceof Long offset
                     && parts.get(2) instanceof Long end
                     && parts.get(3) instanceof Integer epoch
                     && parts.get(4) instanceof Long lastOffset
-                    && parts.get(5) instanceof Long lastTimestamp ->
+                    && parts.get(5) instanceof Integer checksum
+                    && parts.get(6) instanceof Boolean isUncommitted ->
                 new At(
                         topicId,
                         offset,
                         end,
                         Optional.of(epoch).filter(known -> known != NO_EPOCH),
-                        Optional.of(new LastRecord(lastOffset, lastTimestamp)));
+                        Optional.of(new LastRecord(lastOffset, checksum, isUncommitted)));
             case Object other ->
                 throw new PermanentFailure(
                         partition.toString(),

@@ -15,7 +15,6 @@ import dev.gyre.stream.api.TransientFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -40,7 +39,7 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
     private final PartitionFeed feed;
     private final RecordDecoder<T> decoder;
     private final boolean commits;
-    private final boolean isIntercepted;
+    private final LogView view;
 
     /** Is run when a snapshot has a position of this partition. */
     private final Runnable onSaved;
@@ -51,8 +50,8 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
     private Optional<Problem> outage = Optional.empty();
 
     private @Nullable FetchedBatch batch;
-    /** The position after the preceding batch. The first batch is empty, and needs none. */
-    private Position.@Nullable At beforeBatch;
+    /** The last record before the position, where that lies within the batch. It is known at the end of a whole poll. */
+    private Optional<LastRecord> last = Optional.empty();
 
     private List<ConsumerRecord<byte[], byte[]>> records = List.of();
     private int taken;
@@ -73,7 +72,7 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
         this.feed = feed;
         this.decoder = decoder;
         this.commits = settings.properties().group().isPresent();
-        this.isIntercepted = settings.properties().hasInterceptors();
+        this.view = LogView.of(settings.properties());
     }
 
     @Override
@@ -85,9 +84,11 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
                 return isFinished ? Polled.FINISHED : BACKOFF.get(idle < BACKOFF.size() - 1 ? idle++ : idle);
             }
             idle = 0;
+            var identified = left == 1 ? view.identify(records.get(taken)) : Optional.<LastRecord>empty();
             if (!emitNext(out)) {
                 return RETRY;
             }
+            last = identified;
         }
         return Polled.MORE;
     }
@@ -108,7 +109,7 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
     }
 
     private void setBatch(FetchedBatch next) {
-        beforeBatch = batch == null ? null : batch.after();
+        last = batch == null ? Optional.empty() : batch.after().last();
         batch = next;
         records = next.records();
         taken = 0;
@@ -118,7 +119,7 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
         if (batch != null && batch.after().isAtEnd()) {
             return true;
         }
-        if (settings.end().isEmpty() || !feed.isGone()) {
+        if (settings.end().isEmpty() || !(feed.isGone() || hasLostItsEnd())) {
             return false;
         }
         if (current() instanceof Position.At at
@@ -127,10 +128,21 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
                 && settings.ifGone().isEmpty()) {
             throw new PermanentFailure(
                     feed.partition().toString(),
-                    "was deleted before its offsets from " + at.offset() + " to " + at.end() + " were read."
+                    (feed.isGone() ? "was deleted" : "was truncated") + " before its offsets from " + at.offset()
+                            + " to " + at.end() + " were read."
                             + " To continue without them, restart the job with ifGone(…) on its source");
         }
         return true;
+    }
+
+    /** Returns whether the log ends at the position, although it has reached the source's end before. A given offset may lie in the future. */
+    private boolean hasLostItsEnd() {
+        return batch != null
+                && feed.endsAt(batch.after().offset())
+                && feed.stop().isEmpty()
+                && settings.end()
+                        .filter(end -> end.known(feed.partition()).isEmpty())
+                        .isPresent();
     }
 
     /** Emits, skips or rejects the next record. Returns false if it has to be tried again. */
@@ -190,7 +202,10 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
             return ReadStatus.UNREACHABLE;
         }
         long end = feed.endOffset();
-        boolean isCaughtUp = batch != null && end >= 0 && batch.after().offset() >= end && feed.outOfRange() < 0;
+        boolean isCaughtUp = batch != null
+                && end >= 0
+                && batch.after().offset() >= end
+                && feed.stop().isEmpty();
         return isCaughtUp ? ReadStatus.CAUGHT_UP : ReadStatus.BEHIND;
     }
 
@@ -240,10 +255,8 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
         if (taken == records.size()) {
             return batch.after();
         }
-        var emitted =
-                taken == 0 ? Objects.requireNonNull(beforeBatch) : batch.after().after(records.get(taken - 1));
         var next = records.get(taken);
-        return emitted.withOffset(next.offset(), next.leaderEpoch());
+        return batch.after().withOffset(next.offset(), next.leaderEpoch()).withLast(last);
     }
 
     /**
@@ -255,11 +268,7 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
         boolean keepsEnd = !isFinished
                 && settings.end().filter(end -> end.uses(Place.Latest.class)).isPresent();
         var position = current();
-        if (position instanceof Position.At at) {
-            var verifiable = isIntercepted ? at.withoutLast() : at;
-            return (keepsEnd ? verifiable : verifiable.withoutEnd()).stored();
-        }
-        return position.stored();
+        return (position instanceof Position.At at && !keepsEnd ? at.withoutEnd() : position).stored();
     }
 
     @Override

@@ -3,15 +3,19 @@ package dev.gyre.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
+import dev.gyre.stream.api.TransientFailure;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -42,10 +46,19 @@ class ReplacedLogTest {
         ABORTED
     }
 
-    /** Records that are written together. Each has its timestamp as its value. */
-    private record Write(Outcome outcome, List<Long> timestamps) {
-        Write later() {
-            return new Write(outcome, timestamps.stream().map(time -> time + 1).toList());
+    /** Records that are written together. Each value is a prefix and the timestamp. */
+    private record Write(Outcome outcome, String prefix, List<Long> timestamps) {
+        /** Returns a write that takes as many offsets, and differs in one respect. */
+        Write changed(Random random) {
+            return switch (random.nextInt(outcome == Outcome.COMMITTED ? 3 : 2)) {
+                case 0 ->
+                    new Write(
+                            outcome,
+                            prefix,
+                            timestamps.stream().map(time -> time + 1).toList());
+                case 1 -> new Write(outcome, "other ", timestamps);
+                default -> new Write(Outcome.ABORTED, prefix, timestamps);
+            };
         }
     }
 
@@ -64,15 +77,18 @@ class ReplacedLogTest {
         int kept = random.nextInt(writes.size() + 1);
         var original = topicWith(writes);
         var restored = topicWith(IntStream.range(0, writes.size())
-                .mapToObj(i -> i < kept ? writes.get(i) : writes.get(i).later())
+                .mapToObj(i -> i < kept ? writes.get(i) : writes.get(i).changed(random))
                 .toList());
         var before = original.committed();
         var after = restored.committed();
 
         int count = random.nextInt(1, before.size() + 1);
-        var position = readTo(original.source().readAhead(random.nextInt(1, 2_000)), original, count);
         var last = before.get(count - 1);
-        boolean isReplaced = after.get(count - 1).timestamp() != last.timestamp();
+        var position = random.nextBoolean()
+                ? readTo(original.source().readAhead(random.nextInt(1, 2_000)), original, count)
+                : startAt(original, last.offset() + 1);
+        boolean isReplaced = after.stream()
+                .noneMatch(one -> one.offset() == last.offset() && one.value().equals(last.value()));
         long first = random.nextLong((isReplaced ? last.offset() : position.offset()) + 1);
         TestTopic.ask(admin -> admin.deleteRecords(Map.of(restored.partition(0), RecordsToDelete.beforeOffset(first)))
                 .all());
@@ -81,8 +97,10 @@ class ReplacedLogTest {
         if (isReplaced) {
             assertRefused(restored, position, last.offset());
         } else {
-            var expected = new ArrayList<>(
-                    after.stream().skip(count).map(ConsumerRecord::value).toList());
+            var expected = new ArrayList<>(after.stream()
+                    .filter(one -> one.offset() > last.offset())
+                    .map(ConsumerRecord::value)
+                    .toList());
             expected.add("new");
             assertResumes(restored.source(), restored, position, expected);
         }
@@ -103,6 +121,44 @@ class ReplacedLogTest {
                 original,
                 afterGap,
                 List.of(String.valueOf(now + 3), String.valueOf(now + 4)));
+    }
+
+    @Test
+    void boundedSourceDoesNotWaitForAnEndThatTheLogHasLost() {
+        var topic = topicWith(List.of(write(Outcome.PLAIN, 1, 2)));
+        var bounded = topic.source().until(End.latest());
+        var position = new Position.At(Position.NO_ID, 1, 5);
+
+        try (var reader = open(bounded, topic, position)) {
+            Eventually.passes(() -> assertThatThrownBy(() -> reader.poll(new Collected(), 1))
+                    .hasMessageContainingAll("truncated before its offsets from 2 to 5", "ifGone"));
+        }
+        try (var reader = open(bounded.ifGone(Start.earliest()), topic, position)) {
+            var out = new Collected();
+            Eventually.holds(() -> reader.poll(out, 1).equals(Polled.FINISHED));
+            assertThat(out.values()).containsExactly(String.valueOf(now + 2));
+        }
+    }
+
+    @Test
+    void ifGoneCanAcceptAReplacedLogAtTheSameOffset() {
+        var original = topicWith(List.of(write(Outcome.PLAIN, 1)));
+        var restored = topicWith(List.of(write(Outcome.PLAIN, 2, 3)));
+        var source = restored.source().ifGone(Start.offsets(Map.of(restored.partition(0), 1L), Start.earliest()));
+
+        assertResumes(source, restored, readTo(original.source(), original, 1), List.of(String.valueOf(now + 3)));
+    }
+
+    @Test
+    void jobMayChangeTheBytesOfARecord() {
+        var topic = topicWith(List.of(write(Outcome.PLAIN, 1, 2)));
+        KafkaSource<String> erasing = KafkaSource.topics(topic.brokers(), topic.name())
+                .records(record -> {
+                    Arrays.fill(record.value(), (byte) 0);
+                    return "erased";
+                });
+
+        assertResumes(topic.source(), topic, readTo(erasing, topic, 1), List.of(String.valueOf(now + 2)));
     }
 
     @Test
@@ -163,7 +219,7 @@ class ReplacedLogTest {
 
     private Write write(Outcome outcome, int... millis) {
         return new Write(
-                outcome, IntStream.of(millis).mapToObj(later -> now + later).toList());
+                outcome, "", IntStream.of(millis).mapToObj(later -> now + later).toList());
     }
 
     private Write draw(Random random, Outcome outcome) {
@@ -180,7 +236,7 @@ class ReplacedLogTest {
                     producer.beginTransaction();
                 }
                 for (long time : write.timestamps()) {
-                    TestTopic.send(producer, new ProducerRecord<>(topic.name(), 0, time, "key", String.valueOf(time)));
+                    TestTopic.send(producer, new ProducerRecord<>(topic.name(), 0, time, "key", write.prefix() + time));
                 }
                 producer.flush();
                 switch (write.outcome()) {
@@ -202,9 +258,29 @@ class ReplacedLogTest {
                 var unused = reader.poll(out, count - out.values().size());
                 return out.values().size() == count;
             });
-            var at = (Position.At) Position.of(topic.partition(0), Optional.of(reader.position()));
-            return new Position.At(Position.NO_ID, at.offset(), at.end(), at.epoch(), at.last());
+            return positionOf(reader, topic);
         }
+    }
+
+    /** Returns the position of a source that starts after a record, and has emitted nothing. */
+    private static Position.At startAt(TestTopic topic, long offset) {
+        KafkaSource<String> waiting = KafkaSource.topics(topic.brokers(), topic.name())
+                .from(Start.offsets(Map.of(topic.partition(0), offset), Start.earliest()))
+                .records(record -> {
+                    throw new TransientFailure("it must not emit", new TimeoutException());
+                });
+        try (var reader = waiting.open(topic.partition(0).toString(), Optional.empty())) {
+            Eventually.holds(() -> {
+                var unused = reader.poll(new Collected(), 1);
+                return positionOf(reader, topic).last().isPresent();
+            });
+            return positionOf(reader, topic);
+        }
+    }
+
+    private static Position.At positionOf(Source.Partition<String> reader, TestTopic topic) {
+        var at = (Position.At) Position.of(topic.partition(0), Optional.of(reader.position()));
+        return new Position.At(Position.NO_ID, at.offset(), at.end(), at.epoch(), at.last());
     }
 
     private static Source.Partition<String> open(KafkaSource<String> source, TestTopic topic, Position position) {
@@ -230,7 +306,7 @@ class ReplacedLogTest {
                         var unused = reader.poll(out, 1);
                         return !out.values().isEmpty();
                     }))
-                    .hasMessageContainingAll("offset " + differingOffset + " now holds another record", "ifGone");
+                    .hasMessageContainingAll("offset " + differingOffset + " ", "restore from a backup", "ifGone");
         }
     }
 }
