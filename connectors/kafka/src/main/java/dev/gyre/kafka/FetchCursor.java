@@ -17,7 +17,7 @@ final class FetchCursor {
     /** How far before a position its last record is looked for. The marker of a transaction may lie in between. */
     private static final int LOOKBACK = 2;
 
-    /** After how long without a sign of the leader there may have been a restore. No broker restarts faster. */
+    /** After how long without a sign of the leader there may have been a restore, which takes longer than this. */
     private static final long OUTAGE_NANOS = 2 * PartitionMonitor.INTERVAL.toNanos();
 
     private static final String CAUSES = ", as after an unclean leader election or a restore from a backup";

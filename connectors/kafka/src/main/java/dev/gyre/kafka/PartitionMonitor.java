@@ -41,6 +41,9 @@ final class PartitionMonitor implements BackgroundThread.Task {
     /** The least time between two requests for event time, which bounds the load on the brokers. */
     private static final Duration REFRESH_PAUSE = Duration.ofMillis(10);
 
+    private static final String OUT_OF_RANGE =
+            "the log did not reach that offset, so it has lost records, the topic was re-created, or the offset is wrong";
+
     private final SourceSettings settings;
     private final LogView view;
     private final FirstEnds firstEnds;
@@ -297,11 +300,10 @@ final class PartitionMonitor implements BackgroundThread.Task {
         var first = offset(finder, new Place.Earliest(), one);
         var last = offset(finder, new Place.Latest(), one);
         if (first.isPresent() && last.isPresent()) {
+            boolean hasOffset = stop.loss().isPresent() && first.get() <= wanted && wanted <= last.get();
             var why = wanted < first.get()
                     ? "retention has deleted the " + (first.get() - wanted) + " offsets in between"
-                    : stop.loss()
-                            .orElse(
-                                    "the log did not reach that offset, so it has lost records, the topic was re-created, or the offset is wrong");
+                    : stop.loss().orElse(OUT_OF_RANGE);
             var end =
                     request.end().<Place>map(place -> new Place.Offsets(Map.of(one.partition(), origin.end()), place));
             replace(
@@ -310,7 +312,7 @@ final class PartitionMonitor implements BackgroundThread.Task {
                     "cannot be resumed at offset " + wanted + ", because the partition has offsets from " + first.get()
                             + " to " + last.get() + ": " + why,
                     end,
-                    stop.loss().isPresent() && wanted <= last.get() && wanted >= first.get() ? -1 : wanted);
+                    hasOffset ? -1 : wanted);
         }
         return true;
     }
