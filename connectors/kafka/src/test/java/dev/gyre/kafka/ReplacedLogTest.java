@@ -124,6 +124,14 @@ class ReplacedLogTest {
     }
 
     @Test
+    void abortedRecordInPlaceOfTheLastOneIsRefused() {
+        var original = topicWith(List.of(write(Outcome.PLAIN, 1)));
+        var restored = topicWith(List.of(write(Outcome.ABORTED, 1), write(Outcome.PLAIN, 2)));
+
+        assertRefused(restored, readTo(original.source(), original, 1), 0);
+    }
+
+    @Test
     void boundedSourceDoesNotWaitForAnEndThatTheLogHasLost() {
         var topic = topicWith(List.of(write(Outcome.PLAIN, 1, 2)));
         var bounded = topic.source().until(End.latest());
