@@ -29,8 +29,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A job resumes from the positions and the uncommitted output that a release's connectors put into a snapshot. The
- * release had read a, b and c. Here the inputs have X, Y and Z in their place, so a source that loses its position
- * shows in the output, and a, b and c can only come from the snapshot.
+ * release had read a, b and c. Here the inputs have X and Y in place of the first two, so a source that loses its
+ * position shows in the output, and a and b can only come from the snapshot.
  */
 @Timeout(240)
 @Needs(Program.POSTGRES)
@@ -69,14 +69,14 @@ class ConnectorStoredTest {
         try (var database = PostgresServer.start();
                 var broker = broker(sample, Files.createDirectory(folder.resolve("topics")))) {
             var local = new RelayJob(RelayJob.LOCAL, broker.servers(), database.url(), true);
-            local.create(broker, "X", "Y", "Z", "d", "e");
+            local.create(broker, "X", "Y", RelayJob.LAST_READ, "d", "e");
             try (var running = local.start(sample.unpack(MakeConnectorRelease.LOCAL, snapshots))) {
                 assertOutput(local);
                 assertThat(running.failure()).isEmpty();
             }
 
             var onFlink = new RelayJob(RelayJob.FLINK, broker.servers(), database.url(), true);
-            onFlink.create(broker, "X", "Y", "Z", "d", "e");
+            onFlink.create(broker, "X", "Y", RelayJob.LAST_READ, "d", "e");
             sample.unpack(MakeConnectorRelease.FLINK, savepoint);
             var flink = RelayJob.flink();
             try {

@@ -42,7 +42,7 @@ public final class MakeConnectorRelease {
         try (var database = PostgresServer.start();
                 var broker = new Broker(topics)) {
             var local = new RelayJob(RelayJob.LOCAL, broker.servers(), database.url(), false);
-            local.create(broker, "a", "b", "c");
+            local.create(broker, "a", "b", RelayJob.LAST_READ);
             try (var running = local.start(scratch.resolve("local"))) {
                 awaitOutput();
                 if (!(running.snapshot().join() instanceof Answer.Done)) {
@@ -52,7 +52,7 @@ public final class MakeConnectorRelease {
             Archive.pack(scratch.resolve("local"), release.resolve(LOCAL));
 
             var onFlink = new RelayJob(RelayJob.FLINK, broker.servers(), database.url(), false);
-            onFlink.create(broker, "a", "b", "c");
+            onFlink.create(broker, "a", "b", RelayJob.LAST_READ);
             var flink = RelayJob.flink();
             try {
                 var job = onFlink.start(flink, SavepointRestoreSettings.none());

@@ -48,6 +48,11 @@ record RelayJob(String name, String brokers, String jdbc, boolean commits) imple
     /** The name of the job that runs on Flink. */
     static final String FLINK = "flink";
 
+    /** The last letter that a release has read. A Kafka position has the checksum of its record, so that is the same in every run. */
+    static final String LAST_READ = "c";
+
+    private static final long LAST_READ_MILLIS = 1_700_000_000_000L;
+
     /** The number of records that sinks which do not commit have received in this process. */
     static final AtomicInteger WITHHELD = new AtomicInteger();
 
@@ -115,7 +120,12 @@ record RelayJob(String name, String brokers, String jdbc, boolean commits) imple
             statement.execute("CREATE TABLE " + name + "_out (text text)");
             for (var letter : letters) {
                 statement.execute("INSERT INTO " + name + "_in (letter) VALUES ('" + letter + "')");
-                var unused = producer.send(new ProducerRecord<>(name + "_in", letter));
+                var unused = producer.send(new ProducerRecord<>(
+                        name + "_in",
+                        0,
+                        letter.equals(LAST_READ) ? LAST_READ_MILLIS : System.currentTimeMillis(),
+                        null,
+                        letter));
             }
         }
     }
