@@ -58,8 +58,13 @@ record GyreEngine(Setup setup, Contender contender) implements Engine {
         run(() -> SalesJob.of(new InputSource<>(events, workers), TALLY, isCombined), storage, data);
     }
 
-    private Job inRocksDb(Job job, Path data) {
-        return job.stateIn(StateStorage.rocksDb().in(data.resolve("state")).withNativeBytes(setup.nativeBytes()));
+    private StateStorage stateOf(Storage storage) {
+        if (contender == Contender.GYRE_DEFAULT && setup.cacheBytes() > 0) {
+            return StateStorage.heap().withCacheBytes(setup.cacheBytes());
+        }
+        return contender == Contender.GYRE && storage == Storage.ROCKSDB
+                ? StateStorage.rocksDb().withNativeBytes(setup.nativeBytes())
+                : StateStorage.heap();
     }
 
     private static void update(Long key, Long record, State<byte[]> state, Output<Long> out) {
@@ -74,8 +79,7 @@ record GyreEngine(Setup setup, Contender contender) implements Engine {
             FlinkJobs.add(definition, environment);
             environment.execute();
         } else {
-            boolean isInRocksDb = storage == Storage.ROCKSDB && contender == Contender.GYRE;
-            runLocally(isInRocksDb ? inRocksDb(definition.get(), data) : definition.get(), data);
+            runLocally(definition.get().stateIn(stateOf(storage).in(data.resolve("state"))), data);
         }
     }
 

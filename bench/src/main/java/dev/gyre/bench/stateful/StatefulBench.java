@@ -95,6 +95,11 @@ public final class StatefulBench extends AbstractBenchCommand {
     @Option(names = "--native-mib", description = "Memory of RocksDB outside the heap (default: ${DEFAULT-VALUE}).")
     private long nativeMib = 256;
 
+    @Option(
+            names = "--cache-mib",
+            description = "Heap that the state of gyre-default may take before it moves to disk (default: a third).")
+    private long cacheMib;
+
     @Option(names = "--workers", description = "Parallelism (default: the number of processors).")
     private int workers = Runtime.getRuntime().availableProcessors();
 
@@ -197,7 +202,7 @@ public final class StatefulBench extends AbstractBenchCommand {
     private boolean compare(List<Workload> workloads, String heap, Scratch scratch)
             throws IOException, InterruptedException {
         System.out.printf("%d s between snapshots%n", snapshotSeconds);
-        var setup = new Engine.Setup(workers, Duration.ofSeconds(snapshotSeconds), nativeMib << 20);
+        var setup = new Engine.Setup(workers, Duration.ofSeconds(snapshotSeconds), nativeMib << 20, cacheMib << 20);
         var ordered = contenders.stream().sorted().toList();
         var comparison = new Comparison(ordered, workloads, System.out);
         comparison.printHeader();

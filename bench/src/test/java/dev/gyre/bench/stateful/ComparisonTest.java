@@ -61,7 +61,7 @@ class ComparisonTest {
         assertThat(expected.rows()).isGreaterThan(5_000);
 
         Meter.reset();
-        workload.run(Contender.GYRE.engine(new Engine.Setup(2, Duration.ofSeconds(1), 0)), folder);
+        workload.run(Contender.GYRE.engine(new Engine.Setup(2, Duration.ofSeconds(1), 0, 0)), folder);
         assertThat(Meter.digest()).isEqualTo(expected);
     }
 

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Pages.</b> The bytes are divided into pages, which rows may span. The oldest pages may be in the file of a {@link PageSpace}.
  *
- * <p><b>Cleaning.</b> When a third of the log is dead, its live rows move to new pages, in their order.
+ * <p><b>Cleaning.</b> When a third of the log is dead, its live rows move to new pages, in their order. A log with pages in the
+ * file waits until half is dead, which halves the copying, because room on disk is cheaper than its reads and writes.
  */
 final class RowLog {
     /** The address of no row. */
@@ -367,7 +368,8 @@ final class RowLog {
     }
 
     boolean needsCleaning() {
-        return (end - liveBytes - removalBytes > liveBytes / 2 + MIN_WASTE_BYTES || hasTooManyRemovals()) && !isViewed;
+        int allowedWaste = spilled > 0 ? liveBytes : liveBytes / 2;
+        return (end - liveBytes - removalBytes - MIN_WASTE_BYTES > allowedWaste || hasTooManyRemovals()) && !isViewed;
     }
 
     /** Returns whether the next snapshot had better be whole. That bounds the removals if no snapshot is taken. */

@@ -16,8 +16,9 @@ public interface Engine {
      * @param workers the parallelism, which is also the number of partitions of the input
      * @param snapshotPause the pause between the end of a snapshot and the start of the next
      * @param nativeBytes the memory that RocksDB may use outside the heap
+     * @param cacheBytes the heap that the state may take in Gyre's default storage, or 0 for its default
      */
-    record Setup(int workers, Duration snapshotPause, long nativeBytes) implements Serializable {}
+    record Setup(int workers, Duration snapshotPause, long nativeBytes, long cacheBytes) implements Serializable {}
 
     /** Where a job keeps its state. */
     enum Storage {
