@@ -1,8 +1,9 @@
 package dev.gyre.core;
 
 /**
- * The codes of the warnings that a simulation gives about the code of a service. Each means that a passing simulation
- * says less about a real host than it seems to. Later releases may add codes.
+ * The codes of the findings of a simulation about the code of a service. Each means that a passing simulation
+ * says less about a real host than it seems to. {@link #REAL_CLOCK} and {@link #OWN_THREAD} fail the test unless it
+ * {@linkplain dev.gyre.core.simulation.Simulation#allow allows} them, and the others are warnings. Later releases may add codes.
  *
  * @since 0.4.0
  */

@@ -92,7 +92,7 @@ public interface SimulationHooks {
     default void administer(Administration administration) {}
 
     /**
-     * Returns the one object of a type that all nodes of a run share across their restarts, in order to compare their
+     * Returns the one object of a type that the nodes of one role and version share across their restarts, in order to compare their
      * replicas. There is none if the simulation does not compare replicas.
      *
      * @param factory creates the object on the first call in a run

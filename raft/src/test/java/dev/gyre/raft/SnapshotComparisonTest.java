@@ -8,6 +8,8 @@ import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Service;
+import dev.gyre.core.simulation.FaultPlan;
+import dev.gyre.core.simulation.SimulatedRole;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.core.simulation.SweepSummary;
@@ -34,9 +36,12 @@ class SnapshotComparisonTest {
         REORDERS_ON_RESTORE,
         STAMPS_NODE,
         STAMPS_TIME,
+        STAMPS_VERSION,
         TAKES_NO_SNAPSHOTS,
         DEPENDS_ON_PROPOSER,
-        FORGETS_FIELD
+        FORGETS_FIELD,
+        WRITES_LIVE_STATE,
+        WAITS_FOR_WRITER
     }
 
     sealed interface Msg {
@@ -52,6 +57,7 @@ class SnapshotComparisonTest {
         private final RaftService<Msg.Put> raft;
         private final Map<String, Long> tickets = new LinkedHashMap<>();
         private long puts;
+        private boolean isWriting;
 
         Tickets(NodeContext<Msg, Runnable> node, Kind kind) {
             this.node = node;
@@ -80,6 +86,15 @@ class SnapshotComparisonTest {
                 var bytes = encode();
                 if (kind == Kind.ANSWERS_LATE) {
                     node.timers().after(Duration.ofMillis(30), () -> raft.snapshot(index, bytes));
+                } else if (kind == Kind.WRITES_LIVE_STATE) {
+                    raft.snapshot(index, out -> out.write(encode())).whenDone(written -> written.orThrow());
+                } else if (kind == Kind.WAITS_FOR_WRITER) {
+                    assertThat(isWriting).as("a request while the last writer has yet to run").isFalse();
+                    isWriting = true;
+                    raft.snapshot(index, out -> {
+                        isWriting = false;
+                        out.write(bytes);
+                    });
                 } else if (kind != Kind.TAKES_NO_SNAPSHOTS) {
                     raft.snapshot(index, out -> out.write(bytes)).whenDone(written -> written.orThrow());
                 }
@@ -89,7 +104,12 @@ class SnapshotComparisonTest {
         }
 
         private byte[] encode() {
-            var stamp = kind == Kind.STAMPS_NODE ? node.nodeId() : kind == Kind.STAMPS_TIME ? node.nowNanos() : "";
+            Object stamp = switch (kind) {
+                case STAMPS_NODE -> node.nodeId();
+                case STAMPS_TIME -> node.nowNanos();
+                case STAMPS_VERSION -> "2";
+                default -> "";
+            };
             var rows = tickets.entrySet().stream().map(Object::toString).collect(Collectors.joining("\n"));
             return (stamp + "\n" + (kind == Kind.FORGETS_FIELD ? 0 : puts) + "\n" + rows).getBytes(UTF_8);
         }
@@ -168,6 +188,45 @@ class SnapshotComparisonTest {
     void fieldThatARestoreLosesIsReported() {
         assertThat(findings(Kind.FORGETS_FIELD, "snapshots-differ"))
                 .allMatch(text -> text.contains("restored at entry") && text.contains("omits a field"));
+    }
+
+    @Test
+    @EveryCommit
+    void writerThatReadsTheLiveStateIsReported() {
+        assertThat(findings(Kind.WRITES_LIVE_STATE, "snapshots-differ"))
+                .allMatch(text -> text.contains("reads the live state"));
+    }
+
+    @Test
+    @EveryCommit
+    void lateWriterRunsBeforeTheNextRequestAndWithoutFurtherEntries() {
+        simulation(Kind.WAITS_FOR_WRITER).faults(FaultPlan.NONE).sweep(1, 2 * SEEDS, run -> {
+            var client = run.client();
+            long puts = 100 + run.random().nextInt(8);
+            for (long put = 0; put < puts; put++) {
+                run.after(
+                        Duration.ofMillis(2_000 + 20 * put),
+                        () -> client.call("n0", new Msg.Put("k"), Duration.ofSeconds(3)));
+            }
+            run.check(() -> assertThat(run.nodeIds()).noneMatch(id -> run.service(id, Tickets.class).isWriting));
+        });
+    }
+
+    @Test
+    @EveryCommit
+    void snapshotsAreComparedOnlyWithinOneVersion() {
+        var role = SimulatedRole.<Msg, Runnable>of("store", Msg.class, node -> new Tickets(node, Kind.PLAIN))
+                .upgradesTo(Msg.class, node -> new Tickets(node, Kind.STAMPS_VERSION));
+        var summaries = new ArrayList<SweepSummary>();
+
+        Simulation.of(role)
+                .nemesis("upgrade")
+                .chaos(Duration.ofSeconds(10))
+                .onSummary(summaries::add)
+                .sweep(1, SEEDS, SnapshotComparisonTest::play);
+
+        assertThat(summaries.getFirst().findings()).isEmpty();
+        assertThat(summaries.getFirst().toString()).containsPattern("comparison of snapshots\\W+\\d{2,} times");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.gyre.core.audit;
 
 import dev.gyre.core.Problem;
+import dev.gyre.core.ServiceProblem;
 import dev.gyre.core.SimulationProblem;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -44,9 +45,9 @@ public final class Observations {
     }
 
     /** The first occurrence of a finding, and the numbers of all. */
-    private record Finding(Problem problem, long count, int seeds, long firstSeed) {
+    private record Finding(Problem problem, boolean isMistake, long count, int seeds, long firstSeed) {
         Finding plus(Finding later) {
-            return new Finding(problem, count + later.count, seeds + later.seeds, firstSeed);
+            return new Finding(problem, isMistake || later.isMistake, count + later.count, seeds + later.seeds, firstSeed);
         }
     }
 
@@ -82,7 +83,8 @@ public final class Observations {
     /** Returns the text of a finding that fails a test, with the way to allow it. */
     static String withRemedy(Problem problem) {
         var constant = problem.code().toUpperCase(Locale.ROOT).replace('-', '_');
-        return problem + "\nIf this is intended, call Simulation.allow(SimulationProblem." + constant
+        var type = Stream.of(ServiceProblem.values()).anyMatch(problem::is) ? "ServiceProblem" : "SimulationProblem";
+        return problem + "\nIf this is intended, call Simulation.allow(" + type + "." + constant
                 + "), or pass --allow " + problem.code() + " to maelstrom simulate.";
     }
 
@@ -92,11 +94,16 @@ public final class Observations {
      * @param subject is equal for the occurrences that count as one finding
      */
     public void add(Problem problem, String subject) {
-        merge(problem.code() + " " + subject, new Finding(problem, 1, 0, 0));
+        add(problem, subject, false);
+    }
+
+    /** @param isMistake whether the finding shows a broken program, and so fails the test unless that allows it */
+    void add(Problem problem, String subject, boolean isMistake) {
+        merge(problem.code() + " " + subject, new Finding(problem, isMistake, 1, 0, 0));
     }
 
     private void merge(String key, Finding finding) {
-        if (findings.size() < FINDINGS_MAX || findings.containsKey(key)) {
+        if (findings.size() < FINDINGS_MAX || finding.isMistake || findings.containsKey(key)) {
             findings.merge(key, finding, Finding::plus);
         }
     }
@@ -116,7 +123,7 @@ public final class Observations {
 
     /** Attributes all findings so far to a seed. */
     void attributeTo(long seed) {
-        findings.replaceAll((key, finding) -> new Finding(finding.problem, finding.count, 1, seed));
+        findings.replaceAll((key, finding) -> new Finding(finding.problem, finding.isMistake, finding.count, 1, seed));
         requests.replaceAll((load, all) -> new Requests(all.made, all.unanswered, all.example + " of seed " + seed));
     }
 
@@ -186,12 +193,20 @@ public final class Observations {
         var unanswered = unanswered(true)
                 .filter(problem -> rules.fails(problem.code(), true))
                 .map(Observations::withRemedy);
-        var forbidden = findings().stream()
-                .filter(problem -> rules.fails(problem.code(), false))
-                .map(Problem::toString);
-        return Stream.of(unanswered, forbidden, idle)
+        return Stream.of(unanswered, failingFindings(rules).stream(), idle)
                 .flatMap(reasons -> reasons)
                 .toList();
+    }
+
+    /** Returns the findings that fail even a single run at its end: mistakes that are not allowed, and whatever is forbidden. */
+    public List<String> failingFindings(FindingRules rules) {
+        var single = findings.values().stream()
+                .filter(finding -> rules.fails(finding.problem.code(), finding.isMistake))
+                .map(finding -> finding.isMistake ? withRemedy(finding.problem) : finding.problem.toString());
+        var unanswered = unanswered(false)
+                .filter(problem -> rules.fails(problem.code(), false))
+                .map(Problem::toString);
+        return Stream.concat(single, unanswered).toList();
     }
 
     /** Returns a line for each finding, with the seeds in which it occurred if there were several runs. */

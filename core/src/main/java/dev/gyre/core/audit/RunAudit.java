@@ -1,6 +1,7 @@
 package dev.gyre.core.audit;
 
 import dev.gyre.core.Problem;
+import dev.gyre.core.ServiceProblem;
 import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.inspection.ServiceInspection;
 import dev.gyre.core.types.ClassModel;
@@ -97,7 +98,11 @@ public final class RunAudit {
     public void inspect(Class<?> code) {
         if (inspected.add(code) && Origin.of(code) == Origin.USER) {
             var inspection = ServiceInspection.of(code);
-            inspection.problems().forEach(problem -> observations.add(problem, problem.text()));
+            for (var problem : inspection.problems()) {
+                boolean escapesControl = problem.is(ServiceProblem.REAL_CLOCK) || problem.is(ServiceProblem.OWN_THREAD);
+                // The inspection of a lambda also covers its neighbors, which this run may never call.
+                observations.add(problem, problem.text(), escapesControl && !code.isHidden());
+            }
             inspection.staticFields().forEach(statics::watch);
         }
     }
@@ -115,7 +120,8 @@ public final class RunAudit {
                     SimulationProblem.STATIC_STATE_SHARED.problem(
                             "one " + type.getName() + " is the service of both " + other + " and " + node
                                     + ", whereas each process would have its own. Let the factory create a new one"),
-                    type.getName());
+                    type.getName(),
+                    true);
         }
         for (var field : fields) {
             // The inspection of a lambda covers all others of its interface in the same class, so that must be the

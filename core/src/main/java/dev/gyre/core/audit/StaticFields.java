@@ -44,7 +44,8 @@ final class StaticFields {
                     SimulationProblem.STATIC_STATE_SHARED.problem("the static field " + name + " changed during a run."
                             + " All simulated nodes share it, whereas each process would have its own. Keep state in"
                             + " a field of the service"),
-                    name);
+                    name,
+                    true);
         }
     }
 

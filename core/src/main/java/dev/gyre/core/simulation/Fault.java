@@ -11,10 +11,10 @@ import java.util.List;
  */
 public sealed interface Fault {
     /**
-     * Drops all messages between nodes in different groups. A node that is in no group is isolated. A second partition
-     * adds to the first.
+     * Drops all messages between nodes in different groups. A node that is in no group is isolated, whereas a client or an
+     * added service that is in none is not affected. A second partition adds to the first.
      *
-     * @param groups disjoint groups of node ids
+     * @param groups disjoint groups of the ids of nodes, clients and services
      */
     record Partition(List<List<String>> groups) implements Fault {}
 

@@ -85,9 +85,13 @@ public record Letter(String src, String dest, String type, OptionalLong msgId, O
                 && inReplyTo.equals(other.inReplyTo);
     }
 
-    /** Converts this message to the form that a node's loop receives. */
-    LocalMessage toMessage() {
-        return new LocalMessage(src, dest, type, msgId, inReplyTo, payload, 0);
+    boolean isRequest() {
+        return msgId.isPresent() && inReplyTo.isEmpty();
+    }
+
+    /** Converts this message to the form that a node's loop receives, from the id by which that knows the sender. */
+    LocalMessage toMessage(String sender) {
+        return new LocalMessage(sender, dest, type, msgId, inReplyTo, payload, 0);
     }
 
     @Override

@@ -41,7 +41,7 @@ final class NodeFindings {
     }
 
     void received(Letter letter, int incarnation) {
-        if (letter.msgId().isPresent() && letter.inReplyTo().isEmpty()) {
+        if (letter.isRequest()) {
             audit.requests()
                     .received(
                             letter.src(),
@@ -75,12 +75,13 @@ final class NodeFindings {
                 && (message.msgId().isEmpty() || audit.hasRoles())
                 && !audit.hasUpgrade()
                 && !isFromGyre(message);
+        var sender = RemoteCallers.callerOf(message.src()).orElse(message.src());
         var kind = isMalformed ? SimulationProblem.MESSAGE_MALFORMED : SimulationProblem.MESSAGE_REFUSED;
         add(
                 kind.problem(node + (isMalformed ? " could not read" : " refused") + " a \"" + message.type()
-                        + "\" message from " + message.src() + ": " + reason),
+                        + "\" message from " + sender + ": " + reason),
                 message.type(),
-                (isMalformed || isLost) && !IncomingMessage.isClientId(message.src()),
+                (isMalformed || isLost) && !IncomingMessage.isClientId(sender),
                 null);
     }
 

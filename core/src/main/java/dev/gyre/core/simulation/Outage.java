@@ -51,6 +51,11 @@ public enum Outage {
         return outages.isEmpty() ? List.of(ISOLATED) : outages;
     }
 
+    /** Returns the names of the faults of which this outage consists. */
+    Stream<String> faultNames() {
+        return kinds().stream().flatMap(kind -> kind.faultName().stream());
+    }
+
     private Set<FaultKind> kinds() {
         return switch (this) {
             case ISOLATED -> EnumSet.of(FaultKind.PARTITION);

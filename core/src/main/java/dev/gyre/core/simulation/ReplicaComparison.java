@@ -88,8 +88,8 @@ public final class ReplicaComparison {
     }
 
     /** See {@link dev.gyre.core.SimulationHooks#comparison}. */
-    <T> T shared(Class<T> type, Supplier<T> factory) {
-        return type.cast(shared.computeIfAbsent(type.getName(), absent -> factory.get()));
+    <T> T shared(Class<T> type, boolean isOfNewerVersion, Supplier<T> factory) {
+        return type.cast(shared.computeIfAbsent(type.getName() + " " + isOfNewerVersion, absent -> factory.get()));
     }
 
     private static Optional<String> difference(Sample expected, String node, String group, long index, Object state) {

@@ -5,6 +5,7 @@ import dev.gyre.core.nemesis.FaultTarget;
 import dev.gyre.core.nemesis.OutageFault;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -183,8 +184,10 @@ final class ScriptedFaults {
     private void partition(List<List<String>> groups) {
         var members =
                 groups.stream().map(group -> group.stream().map(known).toList()).toList();
-        for (var src : machines) {
-            for (var dest : machines) {
+        var affected = new LinkedHashSet<>(machines);
+        members.forEach(affected::addAll);
+        for (var src : affected) {
+            for (var dest : affected) {
                 boolean together = members.stream().anyMatch(group -> group.contains(src) && group.contains(dest));
                 if (!together && !src.equals(dest)) {
                     network.cut(PARTITION, src, dest);

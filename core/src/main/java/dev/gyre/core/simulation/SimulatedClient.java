@@ -95,7 +95,7 @@ public final class SimulatedClient<M> implements SimulatedNetwork.Endpoint {
         var call =
                 letter.inReplyTo().isPresent() ? calls.remove(letter.inReplyTo().getAsLong()) : null;
         if (call != null) {
-            call.item.complete(() -> call.promise.complete(outcome(letter.toMessage())));
+            call.item.complete(() -> call.promise.complete(outcome(letter.toMessage(letter.src()))));
         }
     }
 

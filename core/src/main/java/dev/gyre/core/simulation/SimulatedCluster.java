@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** The nodes and the network of one run, and the faults that act on them. Not thread-safe. */
 final class SimulatedCluster implements FaultTarget {
     /** A smaller role is not taken for a replicated one. */
-    private static final int QUORUM_GROUP_MIN = 3;
+    static final int QUORUM_GROUP_MIN = 3;
 
     private final Simulation<?, ?> simulation;
     private final RandomStreams streams;
@@ -273,6 +273,13 @@ final class SimulatedCluster implements FaultTarget {
         return simulation.faults().outages();
     }
 
+    /** Returns those of the {@link #outages} that the role of a node allows. */
+    List<Outage> outagesOf(String id) {
+        return outages().stream()
+                .filter(outage -> outage.faultNames().noneMatch(fault -> spared(fault).contains(id)))
+                .toList();
+    }
+
     @Override
     public Optional<SimulatedNode<?, ?>> simulated(String id) {
         return Optional.of(node(id));
@@ -419,6 +426,11 @@ final class SimulatedCluster implements FaultTarget {
                 activity.stepped(node);
                 log.coverage().ifPresent(coverage -> coverage.stepped(node));
             }
+        }
+
+        @Override
+        public boolean isRemote(Letter letter) {
+            return SimulatedCluster.this.isRemote(letter);
         }
 
         @Override

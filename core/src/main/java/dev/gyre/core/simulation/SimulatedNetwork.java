@@ -1,7 +1,11 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Internal;
+import dev.gyre.core.NodeProblem;
+import dev.gyre.core.RpcError;
 import dev.gyre.core.audit.Resource;
+import dev.gyre.core.codec.ErrorBody;
 import dev.gyre.core.harness.Dice;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -27,13 +32,22 @@ import java.util.random.RandomGenerator;
  * {@linkplain #isNode nodes}, so clients and auxiliary services stay reachable.
  *
  * <p>Cuts are checked at the time of delivery. A message in flight is lost if its link is cut before it arrives, and a
- * message sent over a cut link arrives if the link heals in time. This class is not thread-safe.
+ * message sent over a cut link arrives if the link heals in time. A call to another cluster usually waits for a connection
+ * instead, and fails definitely if it gets none. This class is not thread-safe.
  */
 public final class SimulatedNetwork {
     private static final SortedMap<String, Set<String>> UNCUT = Collections.emptySortedMap();
 
     /** The size on a narrow link of an envelope, and of a payload that has no JSON form. */
     private static final int ENVELOPE_BYTES = 64;
+
+    /** The time for which a real host tries to connect to a remote node, before the call fails. */
+    private static final long CONNECT_NANOS = 2_000_000_000L;
+
+    private static final long RECONNECT_NANOS = CONNECT_NANOS / 10;
+
+    /** Of the calls to an unreachable node, one in this many is sent over a connection that is not yet known to be broken. */
+    private static final int CALLS_PER_UNNOTICED = 4;
 
     private final Timeline timeline;
     private final Dice random;
@@ -199,7 +213,7 @@ public final class SimulatedNetwork {
                 && about(letter, 1 + fate.ordinal()).nextDouble() < probability;
     }
 
-    /** Returns the dice for one of the decisions about a message: its latency, which has the number 0, or a fate. */
+    /** Returns the dice for one of the decisions about a message: its latency, which has the number 0, a fate, or its connection. */
     private Dice about(Letter letter, int decision) {
         int link = 8191 * letter.src().hashCode() + letter.dest().hashCode();
         return random.about(31 * (31 * link + letter.type().hashCode()) + decision);
@@ -295,17 +309,52 @@ public final class SimulatedNetwork {
                         + (isOvertaken ? about(letter, 1 + Fate.HELD.ordinal()).nextLong(maxReorderingNanos + 1) : 0),
                 () -> {
                     requireUnchanged(letter, copy);
-                    if (!interceptions.isEmpty() && !passesInterceptions(number, letter, copy)) {
-                        return;
-                    }
-                    var pipe = narrowed.isEmpty() ? null : narrowed.get(link(letter.src(), letter.dest()));
-                    if (pipe == null) {
-                        deliver(number, letter, copy);
+                    if (letter.isRequest()
+                            && isRemote.test(letter)
+                            && obstacle(letter).isPresent()
+                            && about(letter, -1).nextInt(CALLS_PER_UNNOTICED) > 0) {
+                        connect(number, letter, copy, CONNECT_NANOS);
                     } else {
-                        pipe.transmit(
-                                ENVELOPE_BYTES + copy.json().orElse("").length(), () -> deliver(number, letter, copy));
+                        transmit(number, letter, copy);
                     }
                 });
+    }
+
+    /** Returns why the sender of a call cannot open a connection, which takes both directions of the link. */
+    private Optional<String> obstacle(Letter call) {
+        return causeOfCut(call.src(), call.dest())
+                .or(() -> causeOfCut(call.dest(), call.src()))
+                .or(() -> Objects.requireNonNull(endpoints.get(call.dest())).refusal(call));
+    }
+
+    /** Transmits a call as soon as there is a connection, or else fails it as its sender's host would. */
+    private void connect(long number, Letter call, Letter copy, long leftNanos) {
+        var obstacle = obstacle(call);
+        if (obstacle.isEmpty()) {
+            transmit(number, call, copy);
+        } else if (leftNanos > 0) {
+            timeline.after(RECONNECT_NANOS, () -> connect(number, call, copy, leftNanos - RECONNECT_NANOS));
+        } else {
+            observer.dropped(number, call, obstacle.get());
+            var problem = NodeProblem.NODE_UNREACHABLE.problem(call.dest() + " cannot be reached: " + obstacle.get());
+            var error = ErrorBody.of(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, problem));
+            var failure = new Letter(call.dest(), call.src(), ErrorBody.TYPE, OptionalLong.empty(), call.msgId(), error);
+            long failureNumber = sent++;
+            observer.sent(failureNumber, failure);
+            handOver(failureNumber, failure, failure, Optional.empty());
+        }
+    }
+
+    private void transmit(long number, Letter letter, Letter copy) {
+        if (!interceptions.isEmpty() && !passesInterceptions(number, letter, copy)) {
+            return;
+        }
+        var pipe = narrowed.isEmpty() ? null : narrowed.get(link(letter.src(), letter.dest()));
+        if (pipe == null) {
+            deliver(number, letter, copy);
+        } else {
+            pipe.transmit(ENVELOPE_BYTES + copy.json().orElse("").length(), () -> deliver(number, letter, copy));
+        }
     }
 
     private boolean passesInterceptions(long number, Letter letter, Letter copy) {
@@ -345,13 +394,16 @@ public final class SimulatedNetwork {
     }
 
     private void deliver(long number, Letter letter, Letter copy) {
-        var endpoint = Objects.requireNonNull(endpoints.get(letter.dest()));
         var held = clogged.isEmpty() ? null : clogged.get(link(letter.src(), letter.dest()));
         if (held != null) {
             held.add(() -> deliver(number, letter, copy));
-            return;
+        } else {
+            handOver(number, letter, copy, causeOfCut(letter.src(), letter.dest()));
         }
-        var cut = cut(letter);
+    }
+
+    private void handOver(long number, Letter letter, Letter copy, Optional<String> cut) {
+        var endpoint = Objects.requireNonNull(endpoints.get(letter.dest()));
         var refusal = cut.isPresent() ? cut : endpoint.refusal(letter);
         if (refusal.isPresent()) {
             observer.dropped(number, letter, refusal.get());
@@ -362,11 +414,11 @@ public final class SimulatedNetwork {
         }
     }
 
-    private Optional<String> cut(Letter letter) {
+    private Optional<String> causeOfCut(String src, String dest) {
         if (cutsByReceiver.isEmpty()) {
             return Optional.empty();
         }
-        var causes = cutsByReceiver.getOrDefault(letter.dest(), UNCUT).get(letter.src());
+        var causes = cutsByReceiver.getOrDefault(dest, UNCUT).get(src);
         return causes == null ? Optional.empty() : Optional.of(causes.iterator().next());
     }
 

@@ -116,6 +116,11 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
             return Optional.empty();
         }
 
+        /** Returns whether a message is between two clusters, so that its sender is a client to its receiver. */
+        default boolean isRemote(Letter letter) {
+            return false;
+        }
+
         /** Returns whether the node should take snapshots early and often. */
         default boolean wantsEarlySnapshots() {
             return false;
@@ -174,6 +179,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
 
     private Identity identity;
     private Code<?, ?> code;
+    private boolean isUpgraded;
     private final RunAudit audit;
     private final NodeFindings findings;
     private final Timeline timeline;
@@ -311,6 +317,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
     /** Makes the node run another program from its next start on. */
     <P, T> void upgrade(Class<P> payloads, ServiceFactory<P, T> factory) {
         code = new Code<>(PayloadTypes.of(payloads), factory);
+        isUpgraded = true;
         audit.upgraded();
     }
 
@@ -682,6 +689,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
     /** The hooks of one incarnation. Metrics are discarded. */
     private final class Hooks implements HealthSource, Inspector, SimulationHooks {
         private final Optional<ReplicaComparison> replicas = watcher.replicas();
+        private final boolean runsNewerVersion = isUpgraded;
         private final Set<String> ledGroups = new TreeSet<>();
         private final Map<String, Supplier<Optional<?>>> parts = new LinkedHashMap<>();
         private final Map<String, Supplier<Map<String, Object>>> summaries = new LinkedHashMap<>();
@@ -812,7 +820,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
 
         @Override
         public <T> Optional<T> comparison(Class<T> type, Supplier<T> create) {
-            return replicas.map(all -> all.shared(type, create));
+            return replicas.map(all -> all.shared(type, runsNewerVersion, create));
         }
 
         @Override
@@ -851,9 +859,18 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
             this.firstMessageId = 1 + number * IDS_PER_INCARNATION;
             this.loop = new NodeLoop(this, identity.id, identity.nodeIds, identity.arguments);
             this.runDueTimers = loop::runDueTimers;
-            this.deliver =
-                    () -> loop.receive(Objects.requireNonNull(lastDelivery).toMessage());
+            this.deliver = () -> {
+                var letter = Objects.requireNonNull(lastDelivery);
+                loop.receive(letter.toMessage(senderOf(letter)));
+            };
             wake.cancel();
+        }
+
+        private String senderOf(Letter letter) {
+            return letter.isRequest() && watcher.isRemote(letter)
+                    ? RemoteCallers.connection(
+                            letter.src(), letter.msgId().getAsLong() / IDS_PER_INCARNATION, incarnations - 1L)
+                    : letter.src();
         }
 
         void startService() {
@@ -1157,7 +1174,16 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
 
         @Override
         public <P> void send(String dest, OptionalLong msgId, OptionalLong inReplyTo, P payload, PayloadTypes<P> sent) {
-            var letter = new Letter(identity.id, dest, sent.of(payload).name(), msgId, inReplyTo, payload);
+            var caller = RemoteCallers.callerOf(dest);
+            if (caller.isPresent() && inReplyTo.isEmpty()) {
+                throw new IllegalArgumentException(dest + " is the connection of the remote node " + caller.get()
+                        + ", over which " + identity.id + " can only reply. To call that node, let it name its id in"
+                        + " the payload, or make their roles peers");
+            }
+            if (caller.isPresent() && !RemoteCallers.isOpen(dest, incarnations - 1L)) {
+                return;
+            }
+            var letter = new Letter(identity.id, caller.orElse(dest), sent.of(payload).name(), msgId, inReplyTo, payload);
             var wire = wireFormat;
             var leaving = wire == null ? letter : wire.transmit(letter, payload, sent);
             findings.sending(letter, incarnations);

@@ -217,7 +217,7 @@ public final class Simulation<M, S> {
      *
      * @since 0.5.0
      */
-    public Simulation<M, S> allow(SimulationProblem... codes) {
+    public Simulation<M, S> allow(ProblemCode... codes) {
         findingRules =
                 findingRules.allowing(Stream.of(codes).map(ProblemCode::id).toList());
         return this;
@@ -225,7 +225,7 @@ public final class Simulation<M, S> {
 
     /**
      * Makes findings fail the test that would otherwise only be reported, such as {@link SimulationProblem#SNAPSHOTS_DIFFER}
-     * or {@link dev.gyre.core.ServiceProblem#REAL_CLOCK}. Those about the code of a service fail a sweep at its end.
+     * or {@link dev.gyre.core.ServiceProblem#DIRECT_IO}. Those about the code of a service fail a sweep at its end.
      *
      * @since 0.5.0
      */
@@ -289,8 +289,8 @@ public final class Simulation<M, S> {
     }
 
     /**
-     * Makes each run heal only a majority of the nodes when the chaos phase ends. Each of the others suffers an
-     * {@link Outage} that the allowed kinds of faults permit, for however long the majority takes to serve the probes of
+     * Makes each run heal only a majority of the nodes of each role when the chaos phase ends. Each of the others suffers an
+     * {@link Outage} that the faults of its role permit, for however long the majority takes to serve the probes of
      * {@link SimulationRun#requireService}. A faulty node fails the run if it {@linkplain dev.gyre.core.Monitoring#ready
      * reports that it is ready} throughout the {@linkplain #recoveryLimit limit} and does not serve. Afterwards all nodes are
      * healed, and the run continues with its settling phase.
@@ -997,6 +997,10 @@ public final class Simulation<M, S> {
 
     private Report reportOf(Attempt attempt) {
         var report = attempt.reportOrThrow();
+        var failing = attempt.observations().failingFindings(findingRules);
+        if (!failing.isEmpty()) {
+            throw new AssertionError(String.join("\n", failing));
+        }
         PassReport.warn(attempt.observations().newFindingLines(printedFindings));
         return report;
     }

@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -456,24 +458,37 @@ public final class SimulationRun<M> {
         }
     }
 
-    /** Heals a majority of the nodes, and keeps the others out of service until the probes have decided. */
+    /** Heals a majority of each role, and keeps the others out of service until the probes have decided. */
     private void requireMajorityToServe() {
         if (probes.isEmpty()) {
             throw new IllegalStateException(
                     "healMajorityFirst needs probes: call requireService before the cluster has settled");
         }
-        if (nodeIds().size() < 3 || cluster.operator().isPresent()) {
-            throw new IllegalStateException("healMajorityFirst needs at least 3 nodes, and cannot be combined with"
-                    + " administration, which changes what a majority is");
+        var groups = Stream.concat(Stream.of(nodeIds()), simulation.roles().others().stream().map(SimulatedRole::nodeIds))
+                .filter(group -> group.size() >= SimulatedCluster.QUORUM_GROUP_MIN)
+                .filter(group -> !cluster.outagesOf(group.getFirst()).isEmpty())
+                .toList();
+        if (groups.isEmpty() || cluster.operator().isPresent()) {
+            throw new IllegalStateException("healMajorityFirst needs at least 3 nodes in a role that allows faults, and"
+                    + " cannot be combined with administration, which changes what a majority is");
         }
         var chance = streams.fork("minority");
-        var faulty = Minority.draw(nodeIds(), cluster.activity().leader(), chance);
-        var healed = nodeIds().stream().filter(node -> !faulty.contains(node)).toList();
+        var faulty = groups.stream()
+                .flatMap(group -> Minority.draw(group, leaderAmong(group), chance).stream())
+                .toList();
         cluster.healAll();
-        faulty.forEach(node -> cluster.scripted().begin(Draws.oneOf(chance, cluster.outages()), node));
+        faulty.forEach(node -> cluster.scripted().begin(Draws.oneOf(chance, cluster.outagesOf(node)), node));
         advance(timeline.nowNanos() + LAST_REPLIES.toNanos());
         cluster.restartStopped(faulty);
-        probes.forEach(probe -> requireRecovery(probe, healed, faulty));
+        var healed = nodeIds().stream().filter(node -> !faulty.contains(node)).toList();
+        var impaired = faulty.stream().filter(nodeIds()::contains).toList();
+        probes.forEach(probe -> requireRecovery(probe, healed, impaired));
+    }
+
+    private Optional<String> leaderAmong(List<String> group) {
+        return cluster.activity().leader().filter(group::contains).or(() -> group.stream()
+                .filter(node -> cluster.node(node).leadsSince().isPresent())
+                .findFirst());
     }
 
     private void requireRecovery(

@@ -13,6 +13,7 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Service;
 import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.ServiceProblem;
 import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.storage.DurableLog;
@@ -308,12 +309,42 @@ class FindingsTest {
     }
 
     @Test
-    void staticFieldThatChangesIsPrintedByItsName() {
+    void sharedStateFailsASweepAndASingleRun() {
+        var shared = calm(node -> new Shared<Msg>(new Msg.AddOk()));
+
+        assertThatThrownBy(() -> shared.sweep(1, 2, ADDS))
+                .hasMessageStartingWith("the static field")
+                .hasMessageContaining("allow(SimulationProblem.STATIC_STATE_SHARED)");
+        assertThatThrownBy(() -> shared.run(1, ADDS)).hasMessageStartingWith("the static field");
+    }
+
+    static final class Timed implements Service<Msg, Void> {
+        long lastNanos;
+
+        @Override
+        public void step(Event<Msg, Void> event, Network<Msg> network) {
+            lastNanos = System.nanoTime();
+            if (event instanceof Event.Received(var message)) {
+                network.reply(message, new Msg.AddOk());
+            }
+        }
+    }
+
+    @Test
+    void realClockFailsUnlessItIsAllowed() {
+        assertThatThrownBy(() -> calm(node -> new Timed()).sweep(1, 2, ADDS))
+                .hasMessageContaining("allow(ServiceProblem.REAL_CLOCK)");
+        assertThat(summaryOf(calm(node -> new Timed()).allow(ServiceProblem.REAL_CLOCK), ADDS).findings())
+                .anyMatch(problem -> problem.is(ServiceProblem.REAL_CLOCK));
+    }
+
+    @Test
+    void allowedStaticFieldIsPrintedByItsName() {
         var console = System.err;
         var printed = new ByteArrayOutputStream();
         System.setErr(new PrintStream(printed, true, StandardCharsets.UTF_8));
         try {
-            calm(node -> new Shared<Msg>(new Msg.AddOk())).sweep(1, 2, ADDS);
+            calm(node -> new Shared<Msg>(new Msg.AddOk())).allow(SimulationProblem.STATIC_STATE_SHARED).sweep(1, 2, ADDS);
         } finally {
             System.setErr(console);
         }
@@ -333,10 +364,6 @@ class FindingsTest {
         assertThatThrownBy(() ->
                         late.forbid(SimulationProblem.REQUEST_ANSWERED_TWICE).run(1, ADDS))
                 .hasMessageContaining("with a result, and then with a result");
-        assertThatThrownBy(() -> calm(node -> new Shared<Msg>(new Msg.AddOk()))
-                        .forbid(SimulationProblem.STATIC_STATE_SHARED)
-                        .sweep(1, 2, ADDS))
-                .hasMessageStartingWith("the static field");
     }
 
     @Test
@@ -344,11 +371,10 @@ class FindingsTest {
         var one = new Sharing.Counter<Msg>(new Msg.AddOk());
         var lock = calm(node -> new Sharing.Locker<>(node, new Msg.AddOk()));
 
-        assertThat(summaryOf(calm(node -> one), ADDS).toString()).contains("is the service of both n0 and n1");
-        assertThat(summaryOf(lock, ADDS).toString()).contains("Sharing$Locks.INSTANCE changed");
-        assertThat(summaryOf(calm(node -> Sharing.delegating(new Msg.AddOk())), ADDS)
-                        .toString())
-                .contains("Sharing.handled changed");
+        assertThatThrownBy(() -> calm(node -> one).run(1, ADDS)).hasMessageContaining("is the service of both n0 and n1");
+        assertThatThrownBy(() -> lock.sweep(1, 2, ADDS)).hasMessageContaining("Sharing$Locks.INSTANCE changed");
+        assertThatThrownBy(() -> calm(node -> Sharing.delegating(new Msg.AddOk())).run(1, ADDS))
+                .hasMessageContaining("Sharing.handled changed");
     }
 
     interface Bounded extends Service<Msg, Void> {

@@ -63,6 +63,9 @@ public final class ApplyQueue<E> implements ApplyBacklog {
         /** Reports that an entry and the completion of its promise have been sent to the service. */
         default void delivered(long index) {}
 
+        /** Reports that the service is about to be asked for a snapshot. */
+        default void requestingSnapshot() {}
+
         /** Reports that the next entry to be delivered is the first of {@code term}. */
         void termReached(long term);
 
@@ -483,6 +486,7 @@ public final class ApplyQueue<E> implements ApplyBacklog {
     private void sendSnapshotRequest() {
         // A machine that stores the index of its last entry must not be found behind the marker at a restart.
         long index = stored.isSelfPersisted() ? Math.min(stateIndex, appliedIndex) : appliedIndex;
+        listener.requestingSnapshot();
         onSnapshotRequest.accept(index);
         send(new RaftEvent.SnapshotRequested<>(index));
     }

@@ -26,9 +26,10 @@ final class SnapshotComparison {
      * The snapshot of one replica.
      *
      * @param restoredIndex the index of the last snapshot from which the replica was restored, or 0
+     * @param isLate whether the writer was called after the step that had created it
      */
     @SuppressWarnings("ArrayRecordComponent") // samples are never compared as records
-    record Sample(String node, long restoredIndex, byte[] bytes) {}
+    record Sample(String node, long restoredIndex, boolean isLate, byte[] bytes) {}
 
     /** @param number distinguishes a group from an earlier one of its name */
     record GroupId(String name, long number) {}
@@ -43,6 +44,11 @@ final class SnapshotComparison {
 
     private final Map<GroupId, History> groups =
             new TreeMap<>(Comparator.comparing(GroupId::name).thenComparingLong(GroupId::number));
+
+    boolean hasSample(GroupId group, long index) {
+        var history = groups.get(group);
+        return history != null && history.samples.containsKey(index);
+    }
 
     /** Compares a sample with the first one of its index. Only the first difference of a group is reported. */
     void add(GroupId group, long index, Sample sample, Inspector inspector) {
@@ -64,14 +70,15 @@ final class SnapshotComparison {
         inspector.found(SimulationProblem.SNAPSHOTS_DIFFER.problem("the snapshots of the group \"" + group.name
                 + "\" differ after entry " + index + ", from byte " + offset + " on: " + describe(first, offset)
                 + ", and "
-                + describe(sample, offset) + ". " + advice(history.hasAgreed, isRestored)
+                + describe(sample, offset) + ". " + advice(history.hasAgreed, isRestored, sample.isLate)
                 + ". Later snapshots of this run were not compared. This fails a test only with Simulation.forbid,"
                 + " which suits a service whose equal states always give equal snapshots"));
     }
 
-    private static String advice(boolean hasAgreed, boolean isRestored) {
+    private static String advice(boolean hasAgreed, boolean isRestored, boolean isLate) {
         var causes = "an entry's effect depends on a clock, on random numbers or on the node"
-                + (isRestored ? ", or the snapshot or its restore omits a field" : "");
+                + (isRestored ? ", or the snapshot or its restore omits a field" : "")
+                + (isLate ? ", or the SnapshotWriter, which runs later, reads the live state instead of a copy" : "");
         return hasAgreed
                 ? "They agreed after other entries, so probably " + causes
                 : "They have never agreed, which is harmless if they include a node's id or the time. Otherwise "

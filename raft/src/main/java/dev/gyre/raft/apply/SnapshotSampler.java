@@ -1,6 +1,8 @@
 package dev.gyre.raft.apply;
 
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
 import dev.gyre.core.SimulationHooks;
 import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.explain.Inspector;
@@ -11,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Obtains snapshots of one simulated replica for the {@link SnapshotComparison}.
@@ -19,6 +22,9 @@ import java.util.TreeSet;
  * index is a multiple of a power of two. The answers are compared and dropped. The log, the disk and the network see nothing
  * of them, so a seed keeps its course. The service cannot tell these requests from those of a node that is short of memory.
  * It gets none until it has shown that it handles snapshots, by giving or restoring one.
+ *
+ * <p>The first replica to reach an entry writes its sample at once. The others write theirs after the next entry, as a background
+ * thread might, so a writer that reads the live state gives other bytes.
  */
 public final class SnapshotSampler {
     /** The shortest interval. A difference usually lasts until the next sample. */
@@ -33,6 +39,9 @@ public final class SnapshotSampler {
     /** A service that has ignored this many of the log's requests is taken to have no snapshots. */
     private static final int IGNORED_REQUESTS = 3;
 
+    /** The time after which a postponed writer no longer waits for an entry. The service may be waiting for it. */
+    private static final long POSTPONED_NANOS = 50_000_000;
+
     private final String node;
     private final RaftOptions<?> options;
     private final Inspector inspector;
@@ -42,6 +51,9 @@ public final class SnapshotSampler {
     private long restoredIndex;
     private boolean handlesSnapshots;
     private int logRequests;
+    private @Nullable Runnable postponed;
+    private long postponedAtNanos;
+    private long lastStepNanos;
 
     private SnapshotSampler(NodeContext<?, ?> node, RaftOptions<?> options, SnapshotComparison comparison) {
         this.node = node.nodeId();
@@ -92,25 +104,60 @@ public final class SnapshotSampler {
                 && requested.add(index);
     }
 
-    /** Examines a snapshot of the service, and returns whether it answers a {@link #request} and is not to be stored. */
-    public boolean take(long groupNumber, long index, SnapshotWriter writer) {
+    /** Examines a snapshot of the service. If it answers a {@link #request} and is not to be stored, returns the promise of its writing. */
+    public Optional<Promise<Long>> take(long groupNumber, long index, SnapshotWriter writer) {
         handlesSnapshots = true;
         boolean isSample = requested.contains(index);
         requested.headSet(index, true).clear();
-        if (isSample) {
-            var out = new ByteArrayOutputStream();
-            try {
-                writer.write(out);
-            } catch (IOException e) {
-                throw new UncheckedIOException(node + " cannot write the snapshot at entry " + index, e);
-            }
-            intervalEntries = Math.max(INTERVAL_ENTRIES_MIN, Integer.highestOneBit(out.size() / BYTES_PER_ENTRY));
-            comparison.add(
-                    new SnapshotComparison.GroupId(options.group(), groupNumber),
-                    index,
-                    new SnapshotComparison.Sample(node, restoredIndex, out.toByteArray()),
-                    inspector);
+        if (!isSample) {
+            return Optional.empty();
         }
-        return isSample;
+        var group = new SnapshotComparison.GroupId(options.group(), groupNumber);
+        boolean isLate = postponed == null && comparison.hasSample(group, index);
+        long restoredFrom = restoredIndex;
+        var written = new Promise<Long>();
+        Runnable write = () -> {
+            var sample = new SnapshotComparison.Sample(node, restoredFrom, isLate, bytesOf(writer, index));
+            comparison.add(group, index, sample, inspector);
+            written.complete(new Outcome.Ok<>(index));
+        };
+        if (isLate) {
+            postponed = write;
+            postponedAtNanos = lastStepNanos;
+        } else {
+            write.run();
+        }
+        return Optional.of(written);
+    }
+
+    private byte[] bytesOf(SnapshotWriter writer, long index) {
+        var out = new ByteArrayOutputStream();
+        try {
+            writer.write(out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(node + " cannot write the snapshot at entry " + index, e);
+        }
+        intervalEntries = Math.max(INTERVAL_ENTRIES_MIN, Integer.highestOneBit(out.size() / BYTES_PER_ENTRY));
+        return out.toByteArray();
+    }
+
+    /** Notes the time of a step of the group, and returns whether a postponed writer has waited long enough. */
+    public boolean isOverdue(long nowNanos) {
+        lastStepNanos = nowNanos;
+        return postponed != null && nowNanos - postponedAtNanos >= POSTPONED_NANOS;
+    }
+
+    /** Returns whether a writer is postponed, or may be when the service has handled its requests. */
+    public boolean mayHaveWriter() {
+        return postponed != null || !requested.isEmpty();
+    }
+
+    /** Calls the postponed writer, if there is one. Call this after each entry, and before the service gets another request. */
+    public void finishWriting() {
+        var write = postponed;
+        postponed = null;
+        if (write != null) {
+            write.run();
+        }
     }
 }

@@ -634,8 +634,12 @@ public final class Group<E> implements JoiningReplica<E> {
             throw new IllegalArgumentException("cannot take a snapshot at entry " + index
                     + ": the last entry delivered to the service is " + applyQueue.appliedIndex());
         }
-        if (isStopped || (sampler != null && sampler.take(number(), index, writer))) {
+        if (isStopped) {
             return Promise.of(new Outcome.Ok<>(index));
+        }
+        var sampled = sampler == null ? Optional.<Promise<Long>>empty() : sampler.take(number(), index, writer);
+        if (sampled.isPresent()) {
+            return sampled.get();
         }
         if (selfPersistence != null && selfPersistence.awaitsCheckpoint()) {
             return selfPersistence.saveCheckpoint(
@@ -1179,6 +1183,13 @@ public final class Group<E> implements JoiningReplica<E> {
         applyQueue.drain();
     }
 
+    /** Lets the writer of a sample run when the service has handled the events so far. */
+    private void finishSample() {
+        if (sampler != null && sampler.mayHaveWriter()) {
+            loop.signal(sampler::finishWriting);
+        }
+    }
+
     // ---- stepping the core
 
     /** Steps the core and returns its answer, if it gives one. Does nothing unless the group is running. */
@@ -1188,7 +1199,11 @@ public final class Group<E> implements JoiningReplica<E> {
             return Optional.empty();
         }
         quiescence.beforeStep(input);
-        var output = parts.fastPath.step(input, loop.nowNanos());
+        long nowNanos = loop.nowNanos();
+        if (sampler != null && sampler.isOverdue(nowNanos)) {
+            finishSample();
+        }
+        var output = parts.fastPath.step(input, nowNanos);
         if (!output.isEmpty()) {
             carryOut(parts, output);
         }
@@ -1381,7 +1396,13 @@ public final class Group<E> implements JoiningReplica<E> {
         }
 
         @Override
+        public void requestingSnapshot() {
+            finishSample();
+        }
+
+        @Override
         public void delivered(long index) {
+            finishSample();
             // The request bypasses the queue, so that it does not change the size of a round.
             if (sampler != null && selfPersistence == null && !snapshotter.isWriting() && sampler.request(index)) {
                 events.accept(new RaftEvent.SnapshotRequested<>(index));
