@@ -54,6 +54,10 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
+        <configuration>
+          <!-- Simulations are short and make short-lived garbage. With these options, several times as many run in the first seconds. -->
+          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+        </configuration>
       </plugin>
       <!-- Copies the libraries to target/lib, where the script "run" and the jar look for them. -->
       <plugin>

@@ -108,7 +108,7 @@ public interface NodeContext<M, S> {
 
     /**
      * Registers a task that runs before the node shuts down gracefully, such as a transfer of leadership. Call this
-     * method from the service's factory. The task does not run if the node is killed, or in a simulation.
+     * method from the service's factory. The task does not run if the node is killed.
      */
     default void beforeEnd(Farewell farewell) {}
 

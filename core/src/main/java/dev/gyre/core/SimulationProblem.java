@@ -45,5 +45,12 @@ public enum SimulationProblem implements ProblemCode {
      *
      * @since 0.6.0
      */
-    OUTCOME_IGNORED
+    OUTCOME_IGNORED,
+
+    /**
+     * The clients of a scenario made requests, and none was served in any seed of the sweep.
+     *
+     * @since 0.6.0
+     */
+    NEVER_SERVED
 }

@@ -216,7 +216,7 @@ class SnapshotComparisonTest {
     @EveryCommit
     void snapshotsAreComparedOnlyWithinOneVersion() {
         var role = SimulatedRole.<Msg, Runnable>of("store", Msg.class, node -> new Tickets(node, Kind.PLAIN))
-                .upgradesTo(Msg.class, node -> new Tickets(node, Kind.STAMPS_VERSION));
+                .<Msg, Runnable>upgradesTo(Msg.class, node -> new Tickets(node, Kind.STAMPS_VERSION));
         var summaries = new ArrayList<SweepSummary>();
 
         Simulation.of(role)

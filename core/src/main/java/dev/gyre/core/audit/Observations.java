@@ -97,8 +97,8 @@ public final class Observations {
         add(problem, subject, false);
     }
 
-    /** @param isMistake whether the finding shows a broken program, and so fails the test unless that allows it */
-    void add(Problem problem, String subject, boolean isMistake) {
+    /** Adds a finding that, if it is a mistake, fails the test at its end unless that allows its code. */
+    public void add(Problem problem, String subject, boolean isMistake) {
         merge(problem.code() + " " + subject, new Finding(problem, isMistake, 1, 0, 0));
     }
 

@@ -2,6 +2,7 @@ package dev.gyre.core.checker;
 
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.types.ValueWeight;
 import java.util.Optional;
 
 /**
@@ -86,9 +87,10 @@ public interface Model<S, I, O> {
 
     /**
      * Returns an estimate of the heap that a state occupies, in bytes, which counts against the {@link SearchBudget}.
-     * The default is 64.
+     * The default measures strings, arrays, collections and records, and takes any other object for small. Override it for such an object,
+     * or if states share most of their parts.
      */
     default int sizeBytes(S state) {
-        return 64;
+        return Math.clamp(ValueWeight.roughly(state), 64, Integer.MAX_VALUE);
     }
 }

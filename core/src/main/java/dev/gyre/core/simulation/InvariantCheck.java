@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One of the {@link Invariants}, with what it remembers of one run. Not thread-safe. */
 sealed interface InvariantCheck<T> {
-    /** Checks the state that a step of {@code node} has left in its service. */
-    Optional<Breach> check(SimulatedNode<?, ?> node, T service, long nowNanos);
+    /** Checks the state that a step of {@code node} has left in one of its {@linkplain SimulatedNode#parts parts}. */
+    Optional<Breach> check(SimulatedNode<?, ?> node, String part, T service, long nowNanos);
 
     /** The values that break an invariant, and the nodes that are involved besides the one that took the step. */
     record Breach(String values, List<String> others) {}
@@ -23,32 +23,45 @@ sealed interface InvariantCheck<T> {
     /** See {@link Invariants#always}. */
     record Always<T>(Predicate<? super T> condition) implements InvariantCheck<T> {
         @Override
-        public Optional<Breach> check(SimulatedNode<?, ?> node, T service, long nowNanos) {
+        public Optional<Breach> check(SimulatedNode<?, ?> node, String part, T service, long nowNanos) {
             return condition.test(service)
                     ? Optional.empty()
                     : Optional.of(new Breach("it is false for " + InvariantText.ofService(service), List.of()));
         }
     }
 
-    /** See {@link Invariants#together}. */
+    /** See {@link Invariants#together} and {@link Invariants#acrossRoles}. */
     final class Together<T> implements InvariantCheck<T> {
         private final Predicate<? super Map<String, T>> condition;
-        private final Map<String, SimulatedNode<?, ?>> nodes = new TreeMap<>();
+        private final boolean namesParts;
+        private final Map<String, Source> sources = new TreeMap<>();
         private final Map<String, T> running = new TreeMap<>();
 
-        Together(Predicate<? super Map<String, T>> condition) {
+        private record Source(SimulatedNode<?, ?> node, String part) {
+            /** Returns whether the node still has this object. A crash, a restore or the end of a group takes it away. */
+            boolean has(@Nullable Object object) {
+                var current = node.parts().get(part);
+                return current != null
+                        && object != null
+                        && current.get().filter(own -> PayloadCopy.isIdentical(own, object)).isPresent();
+            }
+        }
+
+        Together(Predicate<? super Map<String, T>> condition, boolean namesParts) {
             this.condition = condition;
+            this.namesParts = namesParts;
         }
 
         @Override
-        public Optional<Breach> check(SimulatedNode<?, ?> node, T service, long nowNanos) {
-            nodes.put(node.id(), node);
-            running.put(node.id(), service);
-            for (var other : nodes.values()) {
-                if (other.isBusy()) {
+        public Optional<Breach> check(SimulatedNode<?, ?> node, String part, T service, long nowNanos) {
+            var key = namesParts && !part.isEmpty() ? node.id() + " " + part : node.id();
+            sources.put(key, new Source(node, part));
+            running.put(key, service);
+            for (var other : sources.entrySet()) {
+                if (other.getValue().node.isBusy()) {
                     return Optional.empty();
-                } else if (!other.isUp()) {
-                    running.remove(other.id());
+                } else if (!other.getValue().has(running.get(other.getKey()))) {
+                    running.remove(other.getKey());
                 }
             }
             if (condition.test(Collections.unmodifiableMap(running))) {
@@ -57,7 +70,8 @@ sealed interface InvariantCheck<T> {
             var values = running.entrySet().stream()
                     .map(entry -> entry.getKey() + " " + InvariantText.ofService(entry.getValue()))
                     .collect(Collectors.joining(", "));
-            return Optional.of(new Breach("it is false for " + values, List.copyOf(running.keySet())));
+            var nodes = running.keySet().stream().map(name -> Objects.requireNonNull(sources.get(name)).node.id()).toList();
+            return Optional.of(new Breach("it is false for " + values, nodes));
         }
     }
 
@@ -77,7 +91,7 @@ sealed interface InvariantCheck<T> {
         }
 
         @Override
-        public Optional<Breach> check(SimulatedNode<?, ?> node, T service, long nowNanos) {
+        public Optional<Breach> check(SimulatedNode<?, ?> node, String part, T service, long nowNanos) {
             @SuppressWarnings("unchecked") // the copy of a comparable value has the same class
             var value = (V) PayloadCopy.of(Objects.requireNonNull(function.apply(service), "the value is null"));
             var reading = new Reading<>(value, service, node.incarnation(), node.wipes());
@@ -107,7 +121,7 @@ sealed interface InvariantCheck<T> {
         }
 
         @Override
-        public Optional<Breach> check(SimulatedNode<?, ?> node, T service, long nowNanos) {
+        public Optional<Breach> check(SimulatedNode<?, ?> node, String part, T service, long nowNanos) {
             // The map's order may differ between JVMs, and must not decide which breach is reported.
             Breach least = null;
             for (var entry : function.apply(service).entrySet()) {
@@ -136,7 +150,7 @@ sealed interface InvariantCheck<T> {
         }
 
         @Override
-        public Optional<Breach> check(SimulatedNode<?, ?> node, T service, long nowNanos) {
+        public Optional<Breach> check(SimulatedNode<?, ?> node, String part, T service, long nowNanos) {
             List<?> log = function.apply(service);
             var before = progress.get(node.id());
             if (before == null || before.incarnation != node.incarnation()) {

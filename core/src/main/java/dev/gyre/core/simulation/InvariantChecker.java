@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * {@link Invariants} that it is given and those that the classes declare.
  *
  * <p>An invariant applies to each {@linkplain SimulatedNode#parts part} of a node that is an instance of its class. It
- * compares the parts of the same name in the nodes of one role, so two groups with the same machine need not agree. This class
+ * compares the parts of the same name in the nodes of one role, so two groups with the same machine need not agree, unless it spans roles. This class
  * is not thread-safe.
  */
 final class InvariantChecker {
@@ -42,6 +42,9 @@ final class InvariantChecker {
 
     /** The checks by role and part. Each has an entry for a prefix of {@link #known}. */
     private final Map<String, Map<String, List<List<Active<?>>>>> checks = new LinkedHashMap<>();
+
+    /** The checks that all roles and parts share. */
+    private final Map<Invariants.Rule<?>, Active<?>> spanning = new LinkedHashMap<>();
 
     private boolean isBroken;
 
@@ -69,12 +72,18 @@ final class InvariantChecker {
         invariants.rules().forEach(rule -> timeline.audit().observations().check(checkName(rule.name())));
     }
 
+    private <T> Active<T> activate(Class<T> type, Invariants.Rule<T> rule) {
+        var runs = timeline.audit().observations().check(checkName(rule.name()));
+        return new Active<>(type, rule.name(), rule.newCheck().get(), runs);
+    }
+
     private <T> List<Active<?>> activate(Invariants<T> invariants) {
         var active = new ArrayList<Active<?>>();
         for (var rule : invariants.rules()) {
-            var runs = timeline.audit().observations().check(checkName(rule.name()));
-            active.add(new Active<>(
-                    invariants.serviceClass(), rule.name(), rule.newCheck().get(), runs));
+            active.add(
+                    rule.spansRoles()
+                            ? spanning.computeIfAbsent(rule, absent -> activate(invariants.serviceClass(), rule))
+                            : activate(invariants.serviceClass(), rule));
         }
         return active;
     }
@@ -144,7 +153,7 @@ final class InvariantChecker {
         }
         for (var invariants : ofPart) {
             for (var invariant : invariants) {
-                var failure = check(invariant, node, object);
+                var failure = check(invariant, node, part, object);
                 if (failure.isPresent()) {
                     return failure;
                 }
@@ -153,7 +162,7 @@ final class InvariantChecker {
         return Optional.empty();
     }
 
-    private <T> Optional<BrokenInvariant> check(Active<T> invariant, SimulatedNode<?, ?> node, Object object) {
+    private <T> Optional<BrokenInvariant> check(Active<T> invariant, SimulatedNode<?, ?> node, String part, Object object) {
         if (!invariant.type.isInstance(object)) {
             return Optional.empty();
         }
@@ -161,7 +170,7 @@ final class InvariantChecker {
         try {
             return invariant
                     .check
-                    .check(node, invariant.type.cast(object), timeline.nowNanos())
+                    .check(node, part, invariant.type.cast(object), timeline.nowNanos())
                     .map(breach -> failure(invariant.name, node, breach, null));
         } catch (Exception | AssertionError | StackOverflowError e) {
             var breach = new InvariantCheck.Breach("its function threw " + e, List.of());

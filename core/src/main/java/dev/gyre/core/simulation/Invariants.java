@@ -47,7 +47,7 @@ public final class Invariants<T> {
     private final List<Rule<T>> rules;
 
     /** An invariant, which gets a new check for each run. */
-    record Rule<T>(String name, Supplier<InvariantCheck<T>> newCheck) {}
+    record Rule<T>(String name, Supplier<InvariantCheck<T>> newCheck, boolean spansRoles) {}
 
     private Invariants(Class<T> type, List<Rule<T>> rules) {
         this.type = type;
@@ -123,13 +123,25 @@ public final class Invariants<T> {
     }
 
     /**
-     * Adds a condition that holds for the running nodes together.
+     * Adds a condition that holds for the running nodes of each role together.
      *
      * @param condition receives the services by node id. Paused nodes are included, but not those that are down or have
      *     not started yet. It is not evaluated while a slow step puts one node ahead of the others in time
      */
     public Invariants<T> together(String name, Predicate<? super Map<String, T>> condition) {
-        return with(name, () -> new InvariantCheck.Together<>(condition));
+        return with(name, () -> new InvariantCheck.Together<>(condition, false));
+    }
+
+    /**
+     * Adds a condition that holds for the objects of this class in all roles and groups together, such as that at most one group serves
+     * a shard. To combine different classes, declare the invariants for an interface that they share.
+     *
+     * @param condition is like that of {@link #together}. The key of a machine or an embedded service is its node's id, a space and its
+     *     name in reports, as in {@code store0 state(orders)}
+     * @since 0.6.0
+     */
+    public Invariants<T> acrossRoles(String name, Predicate<? super Map<String, T>> condition) {
+        return with(new Rule<>(name, () -> new InvariantCheck.Together<>(condition, true), true));
     }
 
     /** Adds a value that never decreases while a node runs, but may start anew when it restarts. */
@@ -171,12 +183,17 @@ public final class Invariants<T> {
     }
 
     private Invariants<T> with(String name, Supplier<InvariantCheck<T>> newCheck) {
+        return with(new Rule<>(name, newCheck, false));
+    }
+
+    private Invariants<T> with(Rule<T> added) {
+        var name = added.name();
         if (name.isBlank() || rules.stream().anyMatch(rule -> rule.name.equals(name))) {
             throw new IllegalArgumentException("each invariant needs a name of its own, but got \"" + name + "\"");
         }
         return new Invariants<>(
                 type,
-                Stream.concat(rules.stream(), Stream.of(new Rule<>(name, newCheck)))
+                Stream.concat(rules.stream(), Stream.of(added))
                         .toList());
     }
 

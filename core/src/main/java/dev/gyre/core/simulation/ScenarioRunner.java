@@ -94,6 +94,9 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
 
     @Override
     public void conclude(boolean hasSeveralSeeds) {
+        if (hasSeveralSeeds) {
+            summary.reportIfNeverServed();
+        }
         var observations = summary.observations();
         var objections = new ArrayList<>(hasSeveralSeeds ? idleFaults(observations) : List.of());
         objections.addAll(observations.objections(simulation.findingRules()));

@@ -101,6 +101,9 @@ final class SimulatedCluster implements FaultTarget {
             network.treatAsRemote(this::isRemote);
             timeline.audit().withRoles();
         }
+        for (var link : simulation.linkLatencies()) {
+            idsOf(link.one()).forEach(one -> idsOf(link.other()).forEach(other -> network.useLatency(one, other, link.latency())));
+        }
         spared(Faults.LOSS).forEach(id -> network.spare(id, SimulatedNetwork.Fate.LOST));
         spared(Faults.DUPLICATE).forEach(id -> network.spare(id, SimulatedNetwork.Fate.REPEATED));
         spared(Faults.REORDER).forEach(id -> network.spare(id, SimulatedNetwork.Fate.HELD));
@@ -117,6 +120,15 @@ final class SimulatedCluster implements FaultTarget {
         }
         parts.forEach(part -> node(part.id()).start());
         world.script().administration().ifPresent(this::administer);
+    }
+
+    /** Returns the participants for which a name stands. A numbered node may exist only in some seeds. */
+    private List<String> idsOf(String name) {
+        return roles.all()
+                .filter(role -> role.name().equals(name))
+                .findFirst()
+                .map(role -> roles.isOwn(role) ? ownNodes : role.nodeIds())
+                .orElseGet(() -> List.of(roles.own().isEmpty() && SimulatedNetwork.isNode(name) ? name : known(name)));
     }
 
     private boolean isRemote(Letter letter) {

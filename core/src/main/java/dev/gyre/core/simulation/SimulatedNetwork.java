@@ -27,7 +27,7 @@ import java.util.random.RandomGenerator;
  * A network on a {@link Timeline} that delays, drops, duplicates, reorders and holds back messages. This is a low-level class for
  * custom test harnesses. Scenarios need only its {@link Observer}.
  *
- * <p>Messages to and from clients, whose ids start with {@code c}, have no latency, because a client's own delay would
+ * <p>Messages to and from clients, whose ids start with {@code c}, have no latency by default, because a client's own delay would
  * hide anomalies in the order of operations. Random loss, duplication and reordering affect only messages between
  * {@linkplain #isNode nodes}, so clients and auxiliary services stay reachable.
  *
@@ -60,6 +60,7 @@ public final class SimulatedNetwork {
     private final Set<String> stubs = new TreeSet<>();
 
     private final SortedMap<String, SortedMap<String, Set<String>>> cutsByReceiver = new TreeMap<>();
+    private final SortedMap<String, Latency> latencies = new TreeMap<>();
     private final SortedMap<String, Double> slowness = new TreeMap<>();
     private final SortedMap<String, List<Runnable>> clogged = new TreeMap<>();
     private final SortedMap<String, NarrowPipe> narrowed = new TreeMap<>();
@@ -386,11 +387,12 @@ public final class SimulatedNetwork {
     }
 
     private long delayNanos(Letter letter) {
-        if (isClient(letter.src()) || isClient(letter.dest())) {
+        var own = latencies.isEmpty() ? null : latencies.get(link(letter.src(), letter.dest()));
+        if (own == null && (isClient(letter.src()) || isClient(letter.dest()))) {
             return 0;
         }
         var factor = slowness.isEmpty() ? null : slowness.get(link(letter.src(), letter.dest()));
-        return latency.sampleNanos(about(letter, 0), factor == null ? 1 : factor);
+        return (own == null ? latency : own).sampleNanos(about(letter, 0), factor == null ? 1 : factor);
     }
 
     private void deliver(long number, Letter letter, Letter copy) {
@@ -635,6 +637,12 @@ public final class SimulatedNetwork {
     @Internal
     public void useLatency(Latency newLatency) {
         latency = newLatency;
+    }
+
+    /** Gives both directions of a link a latency of their own, which is not a fault and is therefore never healed. */
+    void useLatency(String one, String other, Latency ofLink) {
+        latencies.put(link(one, other), ofLink);
+        latencies.put(link(other, one), ofLink);
     }
 
     /**

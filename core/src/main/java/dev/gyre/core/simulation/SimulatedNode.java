@@ -163,8 +163,8 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
     /** The interval at which a node that is shutting down is asked whether it has finished. */
     private static final long SHUTDOWN_POLL_NANOS = 5_000_000;
 
-    /** The further time that a shutdown gets when the node is wanted again. Then it is killed, as an orchestrator would do. */
-    private static final long SHUTDOWN_GRACE_NANOS = 2_000_000_000L;
+    /** The further time that a shutdown gets when the node is wanted again, which covers a farewell's default timeout. Then it is killed, as an orchestrator would do. */
+    private static final long SHUTDOWN_GRACE_NANOS = 6_000_000_000L;
 
     /** One version of the node's program. */
     private record Code<P, T>(PayloadTypes<P> types, ServiceFactory<P, T> factory) {}

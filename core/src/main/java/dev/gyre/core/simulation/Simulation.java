@@ -93,6 +93,7 @@ public final class Simulation<M, S> {
     private Set<String> printedFindings = new ConcurrentSkipListSet<>();
 
     private Optional<Latency> latency = Optional.empty();
+    private final List<LinkLatency> linkLatencies = new ArrayList<>();
     private Optional<Duration> chaos = Optional.empty();
     private Duration settle = Duration.ofSeconds(10);
     private Duration recoveryLimit = Duration.ofSeconds(RecoveryCheck.DEFAULT_LIMIT_SECONDS);
@@ -241,6 +242,19 @@ public final class Simulation<M, S> {
      */
     public Simulation<M, S> latency(Latency newLatency) {
         latency = Optional.of(newLatency);
+        return this;
+    }
+
+    /**
+     * Sets the latency between two parts of the system, in both directions and for the whole run, as between two regions. A later call
+     * for the same link replaces an earlier one.
+     *
+     * @param one the name of a role, or the id of a node, an added service or a client
+     * @param other likewise; a role that is named twice stands for the links among its nodes
+     * @since 0.6.0
+     */
+    public Simulation<M, S> latency(String one, String other, Latency linkLatency) {
+        linkLatencies.add(new LinkLatency(one, other, linkLatency));
         return this;
     }
 
@@ -638,6 +652,7 @@ public final class Simulation<M, S> {
         other.passReport = passReport;
         other.printedFindings = printedFindings;
         other.latency = latency;
+        other.linkLatencies.addAll(linkLatencies);
         other.chaos = chaos;
         other.settle = settle;
         other.recoveryLimit = recoveryLimit;
@@ -770,6 +785,13 @@ public final class Simulation<M, S> {
         return latency;
     }
 
+    /** The latency between two roles or participants. */
+    record LinkLatency(String one, String other, Latency latency) {}
+
+    List<LinkLatency> linkLatencies() {
+        return linkLatencies;
+    }
+
     Optional<Duration> givenChaos() {
         return chaos;
     }
@@ -886,7 +908,7 @@ public final class Simulation<M, S> {
                 "administration",
                 "add membership and wipe to the nemesis");
         refuseForWorkload(!services.isEmpty(), "with", "remove it, since Maelstrom's services are always present");
-        refuseForWorkload(!roles.isEmpty(), "roles", "write a scenario");
+        refuseForWorkload(!roles.isEmpty() || !linkLatencies.isEmpty(), "roles or the latency of a link", "write a scenario");
         refuseForWorkload(
                 !takesEarlySnapshots || !checksReplicas || !summaryListeners.isEmpty(),
                 "earlySnapshots, compareReplicas or onSummary",

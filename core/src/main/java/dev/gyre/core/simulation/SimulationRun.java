@@ -216,7 +216,7 @@ public final class SimulationRun<M> {
 
     /**
      * Shuts a node down gracefully, as a deployment does, and starts it again when it has ended. It is killed if that takes
-     * more than two seconds.
+     * more than six seconds.
      *
      * @throws IllegalArgumentException if the node is unknown
      * @since 0.5.0

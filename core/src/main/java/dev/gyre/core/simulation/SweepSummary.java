@@ -2,8 +2,10 @@ package dev.gyre.core.simulation;
 
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
+import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.audit.Observations;
 import dev.gyre.core.audit.Resource;
+import dev.gyre.core.harness.RecoveryCheck;
 import dev.gyre.core.nemesis.Faults;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,6 +30,7 @@ public final class SweepSummary {
     private int seeds;
     private int repeated;
     private long procedures;
+    private boolean hasServed;
 
     private record Injections(long count, int seeds) {
         static final Injections NONE = new Injections(0, 0);
@@ -72,6 +75,18 @@ public final class SweepSummary {
                 ? Outcomes.OK
                 : outcome instanceof Outcome.Unknown ? Outcomes.UNKNOWN : Outcomes.FAILED;
         requests.merge(type, one, Outcomes::plus);
+        hasServed |= RecoveryCheck.isServed(outcome);
+    }
+
+    /** Adds a finding if the clients made requests and none was served, because checks of safety then pass whatever the nodes do. */
+    void reportIfNeverServed() {
+        if (!requests.isEmpty() && !hasServed) {
+            observations.add(
+                    SimulationProblem.NEVER_SERVED.problem("no request was served in " + Wording.count(seeds, "seed")
+                            + ", so the test has checked nothing. Look at the errors that the clients get"),
+                    "",
+                    true);
+        }
     }
 
     void administered(int completedProcedures) {
@@ -85,6 +100,7 @@ public final class SweepSummary {
     void add(SweepSummary other) {
         seeds += other.seeds;
         procedures += other.procedures;
+        hasServed |= other.hasServed;
         other.faults.forEach((kind, injections) -> faults.merge(kind, injections, Injections::plus));
         other.requests.forEach((type, outcomes) -> requests.merge(type, outcomes, Outcomes::plus));
         sometimes.addAll(other.sometimes);

@@ -8,12 +8,14 @@ import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.NodeProblem;
 import dev.gyre.core.Outcome;
-import dev.gyre.core.Principal;
 import dev.gyre.core.Service;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +37,6 @@ class BetweenRolesTest {
 
     static final class Relay implements Service<Msg, Void> {
         final List<String> senders = new ArrayList<>();
-        final List<Principal> principals = new ArrayList<>();
 
         Relay(NodeContext<Msg, Void> node) {}
 
@@ -45,7 +46,6 @@ class BetweenRolesTest {
                 return;
             }
             senders.add(message.src());
-            principals.add(message.principal());
             switch (message.payload()) {
                 case Msg.Relay(var target, var call) -> network.reply(message, network.rpc(target, call, TIMEOUT));
                 case Msg.Call(boolean callsBack) when callsBack ->
@@ -107,7 +107,7 @@ class BetweenRolesTest {
             run.after(SECOND.multipliedBy(4), () -> run.restart("gateway0"));
             run.check(() -> {
                 var store = run.service("store0", Relay.class);
-                assertThat(store.principals).hasSize(3).noneMatch(Principal.Peer.class::isInstance);
+                assertThat(store.senders).hasSize(3).allMatch(SimulatedNetwork::isClient);
                 assertThat(store.senders.get(1)).isEqualTo(store.senders.get(0)).isNotEqualTo(store.senders.get(2));
             });
         });
@@ -138,6 +138,41 @@ class BetweenRolesTest {
                 .isInstanceOf(SimulationFailure.class)
                 .hasMessageContaining("store0 is");
         Simulation.of(gateways).with(stores.nemesis()).healMajorityFirst().sweep(1, 10, needsFirstStore);
+    }
+
+    @Test
+    void latencyOfALinkLastsThroughAllPhases() {
+        var far = Latency.constant(Duration.ofMillis(80));
+        simulation.latency(Latency.constant(Duration.ZERO)).latency("gateway", "store0", far).nemesis().run(1, run -> {
+            var client = run.client();
+            var millis = new ArrayList<Long>();
+            run.whenSettled(() -> Stream.of("store1", "store0").forEach(store -> {
+                long from = run.nowNanos();
+                client.call("gateway2", new Msg.Relay(store, new Msg.Call(false)), TIMEOUT)
+                        .whenOk(reply -> millis.add((run.nowNanos() - from) / 1_000_000));
+            }));
+            run.check(() -> assertThat(millis).containsExactly(0L, 160L));
+        });
+
+        assertThatThrownBy(() -> simulation.latency("gateway", "stores", far).run(1, run -> {}))
+                .hasMessageContaining("stores is not one of the nodes");
+    }
+
+    @Test
+    void invariantAcrossRolesSeesTheRunningNodesOfAll() {
+        Predicate<Map<String, Relay>> atMostOneIsUsed =
+                all -> all.values().stream().filter(node -> !node.senders.isEmpty()).count() <= 1;
+        var invariants = Invariants.of(Relay.class).together("in a role", atMostOneIsUsed).acrossRoles("anywhere", atMostOneIsUsed);
+        Consumer<Boolean> usesBoth = crashes -> simulation.run(1, run -> {
+            var client = run.client();
+            run.after(SECOND, () -> client.call("gateway0", new Msg.Call(false), TIMEOUT));
+            run.after(SECOND.multipliedBy(2), () -> run.inject(crashes ? new Fault.Crash("gateway0") : new Fault.HealLinks()));
+            run.after(SECOND.multipliedBy(3), () -> client.call("store0", new Msg.Call(false), TIMEOUT));
+        });
+        simulation.nemesis().invariants(invariants);
+
+        usesBoth.accept(true);
+        assertThatThrownBy(() -> usesBoth.accept(false)).hasMessageContaining("\"anywhere\"");
     }
 
     @Test

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.example.inspected.Shared;
 import com.example.inspected.Sharing;
+import com.example.inspected.Timed;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
 import dev.gyre.core.Message;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Problem;
+import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.ServiceProblem;
@@ -318,23 +320,26 @@ class FindingsTest {
         assertThatThrownBy(() -> shared.run(1, ADDS)).hasMessageStartingWith("the static field");
     }
 
-    static final class Timed implements Service<Msg, Void> {
-        long lastNanos;
+    @Test
+    void sweepInWhichNoRequestIsServedFails() {
+        var refusing = calm((node, message) -> {
+            throw new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, "no leader");
+        });
+        var empty = calm((node, message) -> {
+            throw new RpcError(ErrorCode.KEY_DOES_NOT_EXIST, "no such key");
+        });
 
-        @Override
-        public void step(Event<Msg, Void> event, Network<Msg> network) {
-            lastNanos = System.nanoTime();
-            if (event instanceof Event.Received(var message)) {
-                network.reply(message, new Msg.AddOk());
-            }
-        }
+        assertThatThrownBy(() -> refusing.sweep(1, 2, ADDS)).hasMessageContaining("allow(SimulationProblem.NEVER_SERVED)");
+        assertThat(summaryOf(refusing.allow(SimulationProblem.NEVER_SERVED), ADDS).findings())
+                .anyMatch(problem -> problem.is(SimulationProblem.NEVER_SERVED));
+        assertThat(summaryOf(empty, ADDS).findings()).isEmpty();
     }
 
     @Test
     void realClockFailsUnlessItIsAllowed() {
-        assertThatThrownBy(() -> calm(node -> new Timed()).sweep(1, 2, ADDS))
+        assertThatThrownBy(() -> calm(node -> new Timed<Msg>(new Msg.AddOk())).sweep(1, 2, ADDS))
                 .hasMessageContaining("allow(ServiceProblem.REAL_CLOCK)");
-        assertThat(summaryOf(calm(node -> new Timed()).allow(ServiceProblem.REAL_CLOCK), ADDS).findings())
+        assertThat(summaryOf(calm(node -> new Timed<Msg>(new Msg.AddOk())).allow(ServiceProblem.REAL_CLOCK), ADDS).findings())
                 .anyMatch(problem -> problem.is(ServiceProblem.REAL_CLOCK));
     }
 
