@@ -4,9 +4,6 @@ import dev.gyre.core.Event;
 import dev.gyre.core.Network;
 import dev.gyre.core.Service;
 
-
-
-
 /** A service that reads the real clock. */
 public final class Timed<M> implements Service<M, Void> {
     long lastNanos;

@@ -89,7 +89,9 @@ class SnapshotComparisonTest {
                 } else if (kind == Kind.WRITES_LIVE_STATE) {
                     raft.snapshot(index, out -> out.write(encode())).whenDone(written -> written.orThrow());
                 } else if (kind == Kind.WAITS_FOR_WRITER) {
-                    assertThat(isWriting).as("a request while the last writer has yet to run").isFalse();
+                    assertThat(isWriting)
+                            .as("a request while the last writer has yet to run")
+                            .isFalse();
                     isWriting = true;
                     raft.snapshot(index, out -> {
                         isWriting = false;

@@ -47,7 +47,8 @@ public final class Observations {
     /** The first occurrence of a finding, and the numbers of all. */
     private record Finding(Problem problem, boolean isMistake, long count, int seeds, long firstSeed) {
         Finding plus(Finding later) {
-            return new Finding(problem, isMistake || later.isMistake, count + later.count, seeds + later.seeds, firstSeed);
+            return new Finding(
+                    problem, isMistake || later.isMistake, count + later.count, seeds + later.seeds, firstSeed);
         }
     }
 
@@ -84,8 +85,8 @@ public final class Observations {
     static String withRemedy(Problem problem) {
         var constant = problem.code().toUpperCase(Locale.ROOT).replace('-', '_');
         var type = Stream.of(ServiceProblem.values()).anyMatch(problem::is) ? "ServiceProblem" : "SimulationProblem";
-        return problem + "\nIf this is intended, call Simulation.allow(" + type + "." + constant
-                + "), or pass --allow " + problem.code() + " to maelstrom simulate.";
+        return problem + "\nIf this is intended, call Simulation.allow(" + type + "." + constant + "), or pass --allow "
+                + problem.code() + " to maelstrom simulate.";
     }
 
     /**

@@ -43,7 +43,9 @@ sealed interface InvariantCheck<T> {
                 var current = node.parts().get(part);
                 return current != null
                         && object != null
-                        && current.get().filter(own -> PayloadCopy.isIdentical(own, object)).isPresent();
+                        && current.get()
+                                .filter(own -> PayloadCopy.isIdentical(own, object))
+                                .isPresent();
             }
         }
 
@@ -70,7 +72,9 @@ sealed interface InvariantCheck<T> {
             var values = running.entrySet().stream()
                     .map(entry -> entry.getKey() + " " + InvariantText.ofService(entry.getValue()))
                     .collect(Collectors.joining(", "));
-            var nodes = running.keySet().stream().map(name -> Objects.requireNonNull(sources.get(name)).node.id()).toList();
+            var nodes = running.keySet().stream()
+                    .map(name -> Objects.requireNonNull(sources.get(name)).node.id())
+                    .toList();
             return Optional.of(new Breach("it is false for " + values, nodes));
         }
     }

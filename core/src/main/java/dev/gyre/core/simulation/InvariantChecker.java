@@ -162,7 +162,8 @@ final class InvariantChecker {
         return Optional.empty();
     }
 
-    private <T> Optional<BrokenInvariant> check(Active<T> invariant, SimulatedNode<?, ?> node, String part, Object object) {
+    private <T> Optional<BrokenInvariant> check(
+            Active<T> invariant, SimulatedNode<?, ?> node, String part, Object object) {
         if (!invariant.type.isInstance(object)) {
             return Optional.empty();
         }

@@ -192,9 +192,7 @@ public final class Invariants<T> {
             throw new IllegalArgumentException("each invariant needs a name of its own, but got \"" + name + "\"");
         }
         return new Invariants<>(
-                type,
-                Stream.concat(rules.stream(), Stream.of(added))
-                        .toList());
+                type, Stream.concat(rules.stream(), Stream.of(added)).toList());
     }
 
     Invariants<T> requireRules() {

@@ -94,7 +94,7 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
 
     @Override
     public void conclude(boolean hasSeveralSeeds) {
-        if (hasSeveralSeeds) {
+        if (hasSeveralSeeds && summary.sometimes().unmet().isEmpty()) { // the test's own assertion says more
             summary.reportIfNeverServed();
         }
         var observations = summary.observations();

@@ -102,7 +102,9 @@ final class SimulatedCluster implements FaultTarget {
             timeline.audit().withRoles();
         }
         for (var link : simulation.linkLatencies()) {
-            idsOf(link.one()).forEach(one -> idsOf(link.other()).forEach(other -> network.useLatency(one, other, link.latency())));
+            idsOf(link.one())
+                    .forEach(one ->
+                            idsOf(link.other()).forEach(other -> network.useLatency(one, other, link.latency())));
         }
         spared(Faults.LOSS).forEach(id -> network.spare(id, SimulatedNetwork.Fate.LOST));
         spared(Faults.DUPLICATE).forEach(id -> network.spare(id, SimulatedNetwork.Fate.REPEATED));
@@ -288,7 +290,8 @@ final class SimulatedCluster implements FaultTarget {
     /** Returns those of the {@link #outages} that the role of a node allows. */
     List<Outage> outagesOf(String id) {
         return outages().stream()
-                .filter(outage -> outage.faultNames().noneMatch(fault -> spared(fault).contains(id)))
+                .filter(outage ->
+                        outage.faultNames().noneMatch(fault -> spared(fault).contains(id)))
                 .toList();
     }
 

@@ -339,7 +339,8 @@ public final class SimulatedNetwork {
             observer.dropped(number, call, obstacle.get());
             var problem = NodeProblem.NODE_UNREACHABLE.problem(call.dest() + " cannot be reached: " + obstacle.get());
             var error = ErrorBody.of(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, problem));
-            var failure = new Letter(call.dest(), call.src(), ErrorBody.TYPE, OptionalLong.empty(), call.msgId(), error);
+            var failure =
+                    new Letter(call.dest(), call.src(), ErrorBody.TYPE, OptionalLong.empty(), call.msgId(), error);
             long failureNumber = sent++;
             observer.sent(failureNumber, failure);
             handOver(failureNumber, failure, failure, Optional.empty());

@@ -1183,7 +1183,8 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
             if (caller.isPresent() && !RemoteCallers.isOpen(dest, incarnations - 1L)) {
                 return;
             }
-            var letter = new Letter(identity.id, caller.orElse(dest), sent.of(payload).name(), msgId, inReplyTo, payload);
+            var letter = new Letter(
+                    identity.id, caller.orElse(dest), sent.of(payload).name(), msgId, inReplyTo, payload);
             var wire = wireFormat;
             var leaving = wire == null ? letter : wire.transmit(letter, payload, sent);
             findings.sending(letter, incarnations);

@@ -908,7 +908,8 @@ public final class Simulation<M, S> {
                 "administration",
                 "add membership and wipe to the nemesis");
         refuseForWorkload(!services.isEmpty(), "with", "remove it, since Maelstrom's services are always present");
-        refuseForWorkload(!roles.isEmpty() || !linkLatencies.isEmpty(), "roles or the latency of a link", "write a scenario");
+        refuseForWorkload(
+                !roles.isEmpty() || !linkLatencies.isEmpty(), "roles or the latency of a link", "write a scenario");
         refuseForWorkload(
                 !takesEarlySnapshots || !checksReplicas || !summaryListeners.isEmpty(),
                 "earlySnapshots, compareReplicas or onSummary",

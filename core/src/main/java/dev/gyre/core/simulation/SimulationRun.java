@@ -464,7 +464,9 @@ public final class SimulationRun<M> {
             throw new IllegalStateException(
                     "healMajorityFirst needs probes: call requireService before the cluster has settled");
         }
-        var groups = Stream.concat(Stream.of(nodeIds()), simulation.roles().others().stream().map(SimulatedRole::nodeIds))
+        var groups = Stream.concat(
+                        Stream.of(nodeIds()),
+                        simulation.roles().others().stream().map(SimulatedRole::nodeIds))
                 .filter(group -> group.size() >= SimulatedCluster.QUORUM_GROUP_MIN)
                 .filter(group -> !cluster.outagesOf(group.getFirst()).isEmpty())
                 .toList();
@@ -486,9 +488,12 @@ public final class SimulationRun<M> {
     }
 
     private Optional<String> leaderAmong(List<String> group) {
-        return cluster.activity().leader().filter(group::contains).or(() -> group.stream()
-                .filter(node -> cluster.node(node).leadsSince().isPresent())
-                .findFirst());
+        return cluster.activity()
+                .leader()
+                .filter(group::contains)
+                .or(() -> group.stream()
+                        .filter(node -> cluster.node(node).leadsSince().isPresent())
+                        .findFirst());
     }
 
     private void requireRecovery(

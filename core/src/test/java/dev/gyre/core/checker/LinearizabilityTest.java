@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 
+import dev.gyre.core.Outcome;
 import dev.gyre.core.checker.RegisterModel.Done;
 import dev.gyre.core.checker.RegisterModel.Input;
 import dev.gyre.core.checker.RegisterModel.Output;
@@ -12,6 +13,7 @@ import dev.gyre.core.checker.RegisterModel.Value;
 import dev.gyre.core.checker.RegisterModel.Write;
 import dev.gyre.core.history.Operation;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -117,6 +119,29 @@ final class LinearizabilityTest {
         var result = Linearizability.check(REGISTER, hard(), new SearchBudget(1_000_000_000, 1 << 20));
         assertThat(result.validity()).isEqualTo(Validity.UNKNOWN);
         assertThat(result.sentence()).contains("1048576 bytes");
+    }
+
+    @Test
+    void statesOfAModelWithoutAnEstimateAreMeasured() {
+        var journal = new Model<String, SetInput, SetOutput>() {
+            @Override
+            public String initial() {
+                return "";
+            }
+
+            @Override
+            public Optional<String> step(String state, SetInput input, Outcome<SetOutput> outcome) {
+                return Optional.of(state + input);
+            }
+        };
+        var history = new TestHistory<SetInput, SetOutput>();
+        for (int i = 0; i < 300; i++) {
+            history.ok(0, 2L * i, 2L * i + 1, new SetInput.Add(i), new SetOutput.Added());
+        }
+
+        assertThat(Linearizability.check(journal, history.operations(), new SearchBudget(1_000, 200_000))
+                        .kind())
+                .hasValue("budget-exceeded");
     }
 
     @Test

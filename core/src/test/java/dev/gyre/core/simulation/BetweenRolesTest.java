@@ -48,8 +48,8 @@ class BetweenRolesTest {
             senders.add(message.src());
             switch (message.payload()) {
                 case Msg.Relay(var target, var call) -> network.reply(message, network.rpc(target, call, TIMEOUT));
-                case Msg.Call(boolean callsBack) when callsBack ->
-                    network.reply(message, network.rpc(message.src(), new Msg.Call(false), TIMEOUT));
+                case Msg.Call(boolean callsBack)
+                when callsBack -> network.reply(message, network.rpc(message.src(), new Msg.Call(false), TIMEOUT));
                 default -> network.reply(message, new Msg.Done());
             }
         }
@@ -59,7 +59,8 @@ class BetweenRolesTest {
 
     private final SimulatedRole<Msg, Void> gateways = SimulatedRole.of("gateway", Msg.class, Relay::new);
     private final SimulatedRole<Msg, Void> stores = SimulatedRole.of("store", Msg.class, Relay::new);
-    private final Simulation<Msg, Void> simulation = Simulation.of(gateways).with(stores).chaos(Duration.ofSeconds(20));
+    private final Simulation<Msg, Void> simulation =
+            Simulation.of(gateways).with(stores).chaos(Duration.ofSeconds(20));
 
     /** Returns the kinds of outcomes of one call for each seed, which is made after two seconds. */
     private TreeSet<String> outcomes(FaultPlan plan) {
@@ -68,13 +69,16 @@ class BetweenRolesTest {
             var client = run.client();
             run.after(
                     SECOND.multipliedBy(2),
-                    () -> client.call("gateway0", TO_STORE, TIMEOUT.multipliedBy(2)).whenDone(outcome -> {
-                        kinds.add(outcome.getClass().getSimpleName());
-                        if (outcome instanceof Outcome.Failed<Msg>(var error)) {
-                            assertThat(error.problem().is(NodeProblem.NODE_UNREACHABLE)).isTrue();
-                            run.check(() -> assertThat(run.service("store0", Relay.class).senders).isEmpty());
-                        }
-                    }));
+                    () -> client.call("gateway0", TO_STORE, TIMEOUT.multipliedBy(2))
+                            .whenDone(outcome -> {
+                                kinds.add(outcome.getClass().getSimpleName());
+                                if (outcome instanceof Outcome.Failed<Msg>(var error)) {
+                                    assertThat(error.problem().is(NodeProblem.NODE_UNREACHABLE))
+                                            .isTrue();
+                                    run.check(() -> assertThat(run.service("store0", Relay.class).senders)
+                                            .isEmpty());
+                                }
+                            }));
         });
         return kinds;
     }
@@ -94,7 +98,8 @@ class BetweenRolesTest {
 
     @Test
     void callWaitsForARoleThatReturnsSoon() {
-        var plan = FaultPlan.NONE.with(SECOND, SECOND.multipliedBy(3), new Fault.Crash("store0"), new Fault.Restart("store0"));
+        var plan = FaultPlan.NONE.with(
+                SECOND, SECOND.multipliedBy(3), new Fault.Crash("store0"), new Fault.Restart("store0"));
 
         assertThat(outcomes(plan)).containsExactly("Ok", "Unknown");
     }
@@ -103,7 +108,9 @@ class BetweenRolesTest {
     void callerOfAnotherRoleIsAClientWhoseIdChangesWithItsRestart() {
         simulation.nemesis().run(1, run -> {
             var client = run.client();
-            Stream.of(1, 2, 6).forEach(at -> run.after(SECOND.multipliedBy(at), () -> client.call("gateway0", TO_STORE, TIMEOUT)));
+            Stream.of(1, 2, 6)
+                    .forEach(
+                            at -> run.after(SECOND.multipliedBy(at), () -> client.call("gateway0", TO_STORE, TIMEOUT)));
             run.after(SECOND.multipliedBy(4), () -> run.restart("gateway0"));
             run.check(() -> {
                 var store = run.service("store0", Relay.class);
@@ -120,10 +127,14 @@ class BetweenRolesTest {
             var reply = run.client().call("gateway0", request, TIMEOUT);
             run.check(() -> assertThat(reply.outcome().orThrow()).isEqualTo(new Msg.Done()));
         };
-        var everyone = Stream.concat(gateways.nodeIds().stream(), stores.nodeIds().stream()).toList();
+        var everyone = Stream.concat(gateways.nodeIds().stream(), stores.nodeIds().stream())
+                .toList();
 
         assertThatThrownBy(() -> simulation.nemesis().run(1, callsBack)).hasMessageContaining("can only reply");
-        Simulation.of(gateways.peers(everyone)).with(stores.peers(everyone)).nemesis().run(1, callsBack);
+        Simulation.of(gateways.peers(everyone))
+                .with(stores.peers(everyone))
+                .nemesis()
+                .run(1, callsBack);
     }
 
     @Test
@@ -134,7 +145,11 @@ class BetweenRolesTest {
         };
         var twoGateways = gateways.nodes(2);
 
-        assertThatThrownBy(() -> Simulation.of(twoGateways).with(stores).nemesis("kill", "partition").healMajorityFirst().sweep(1, 20, needsFirstStore))
+        assertThatThrownBy(() -> Simulation.of(twoGateways)
+                        .with(stores)
+                        .nemesis("kill", "partition")
+                        .healMajorityFirst()
+                        .sweep(1, 20, needsFirstStore))
                 .isInstanceOf(SimulationFailure.class)
                 .hasMessageContaining("store0 is");
         Simulation.of(gateways).with(stores.nemesis()).healMajorityFirst().sweep(1, 10, needsFirstStore);
@@ -143,16 +158,20 @@ class BetweenRolesTest {
     @Test
     void latencyOfALinkLastsThroughAllPhases() {
         var far = Latency.constant(Duration.ofMillis(80));
-        simulation.latency(Latency.constant(Duration.ZERO)).latency("gateway", "store0", far).nemesis().run(1, run -> {
-            var client = run.client();
-            var millis = new ArrayList<Long>();
-            run.whenSettled(() -> Stream.of("store1", "store0").forEach(store -> {
-                long from = run.nowNanos();
-                client.call("gateway2", new Msg.Relay(store, new Msg.Call(false)), TIMEOUT)
-                        .whenOk(reply -> millis.add((run.nowNanos() - from) / 1_000_000));
-            }));
-            run.check(() -> assertThat(millis).containsExactly(0L, 160L));
-        });
+        simulation
+                .latency(Latency.constant(Duration.ZERO))
+                .latency("gateway", "store0", far)
+                .nemesis()
+                .run(1, run -> {
+                    var client = run.client();
+                    var millis = new ArrayList<Long>();
+                    run.whenSettled(() -> Stream.of("store1", "store0").forEach(store -> {
+                        long from = run.nowNanos();
+                        client.call("gateway2", new Msg.Relay(store, new Msg.Call(false)), TIMEOUT)
+                                .whenOk(reply -> millis.add((run.nowNanos() - from) / 1_000_000));
+                    }));
+                    run.check(() -> assertThat(millis).containsExactly(0L, 160L));
+                });
 
         assertThatThrownBy(() -> simulation.latency("gateway", "stores", far).run(1, run -> {}))
                 .hasMessageContaining("stores is not one of the nodes");
@@ -160,13 +179,17 @@ class BetweenRolesTest {
 
     @Test
     void invariantAcrossRolesSeesTheRunningNodesOfAll() {
-        Predicate<Map<String, Relay>> atMostOneIsUsed =
-                all -> all.values().stream().filter(node -> !node.senders.isEmpty()).count() <= 1;
-        var invariants = Invariants.of(Relay.class).together("in a role", atMostOneIsUsed).acrossRoles("anywhere", atMostOneIsUsed);
+        Predicate<Map<String, Relay>> atMostOneIsUsed = all ->
+                all.values().stream().filter(node -> !node.senders.isEmpty()).count() <= 1;
+        var invariants = Invariants.of(Relay.class)
+                .together("in a role", atMostOneIsUsed)
+                .acrossRoles("anywhere", atMostOneIsUsed);
         Consumer<Boolean> usesBoth = crashes -> simulation.run(1, run -> {
             var client = run.client();
             run.after(SECOND, () -> client.call("gateway0", new Msg.Call(false), TIMEOUT));
-            run.after(SECOND.multipliedBy(2), () -> run.inject(crashes ? new Fault.Crash("gateway0") : new Fault.HealLinks()));
+            run.after(
+                    SECOND.multipliedBy(2),
+                    () -> run.inject(crashes ? new Fault.Crash("gateway0") : new Fault.HealLinks()));
             run.after(SECOND.multipliedBy(3), () -> client.call("store0", new Msg.Call(false), TIMEOUT));
         });
         simulation.nemesis().invariants(invariants);

@@ -75,12 +75,16 @@ class FindingsTest {
 
     private static SweepSummary summaryOf(Simulation<Msg, Void> simulation, Scenario<Msg> scenario) {
         var summaries = new ArrayList<SweepSummary>();
-        simulation.onSummary(summaries::add).sweep(1, 6, scenario);
+        simulation
+                .allow(SimulationProblem.NEVER_SERVED)
+                .onSummary(summaries::add)
+                .sweep(1, 6, scenario);
         return summaries.getFirst();
     }
 
     private static List<String> codesOf(Simulation<Msg, Void> simulation, Scenario<Msg> scenario) {
         return summaryOf(simulation, scenario).findings().stream()
+                .filter(problem -> !problem.is(SimulationProblem.NEVER_SERVED))
                 .map(Problem::code)
                 .toList();
     }
@@ -329,8 +333,9 @@ class FindingsTest {
             throw new RpcError(ErrorCode.KEY_DOES_NOT_EXIST, "no such key");
         });
 
-        assertThatThrownBy(() -> refusing.sweep(1, 2, ADDS)).hasMessageContaining("allow(SimulationProblem.NEVER_SERVED)");
-        assertThat(summaryOf(refusing.allow(SimulationProblem.NEVER_SERVED), ADDS).findings())
+        assertThatThrownBy(() -> refusing.sweep(1, 2, ADDS))
+                .hasMessageContaining("allow(SimulationProblem.NEVER_SERVED)");
+        assertThat(summaryOf(refusing, ADDS).findings())
                 .anyMatch(problem -> problem.is(SimulationProblem.NEVER_SERVED));
         assertThat(summaryOf(empty, ADDS).findings()).isEmpty();
     }
@@ -339,7 +344,8 @@ class FindingsTest {
     void realClockFailsUnlessItIsAllowed() {
         assertThatThrownBy(() -> calm(node -> new Timed<Msg>(new Msg.AddOk())).sweep(1, 2, ADDS))
                 .hasMessageContaining("allow(ServiceProblem.REAL_CLOCK)");
-        assertThat(summaryOf(calm(node -> new Timed<Msg>(new Msg.AddOk())).allow(ServiceProblem.REAL_CLOCK), ADDS).findings())
+        assertThat(summaryOf(calm(node -> new Timed<Msg>(new Msg.AddOk())).allow(ServiceProblem.REAL_CLOCK), ADDS)
+                        .findings())
                 .anyMatch(problem -> problem.is(ServiceProblem.REAL_CLOCK));
     }
 
@@ -349,7 +355,9 @@ class FindingsTest {
         var printed = new ByteArrayOutputStream();
         System.setErr(new PrintStream(printed, true, StandardCharsets.UTF_8));
         try {
-            calm(node -> new Shared<Msg>(new Msg.AddOk())).allow(SimulationProblem.STATIC_STATE_SHARED).sweep(1, 2, ADDS);
+            calm(node -> new Shared<Msg>(new Msg.AddOk()))
+                    .allow(SimulationProblem.STATIC_STATE_SHARED)
+                    .sweep(1, 2, ADDS);
         } finally {
             System.setErr(console);
         }
@@ -376,9 +384,11 @@ class FindingsTest {
         var one = new Sharing.Counter<Msg>(new Msg.AddOk());
         var lock = calm(node -> new Sharing.Locker<>(node, new Msg.AddOk()));
 
-        assertThatThrownBy(() -> calm(node -> one).run(1, ADDS)).hasMessageContaining("is the service of both n0 and n1");
+        assertThatThrownBy(() -> calm(node -> one).run(1, ADDS))
+                .hasMessageContaining("is the service of both n0 and n1");
         assertThatThrownBy(() -> lock.sweep(1, 2, ADDS)).hasMessageContaining("Sharing$Locks.INSTANCE changed");
-        assertThatThrownBy(() -> calm(node -> Sharing.delegating(new Msg.AddOk())).run(1, ADDS))
+        assertThatThrownBy(
+                        () -> calm(node -> Sharing.delegating(new Msg.AddOk())).run(1, ADDS))
                 .hasMessageContaining("Sharing.handled changed");
     }
 

@@ -355,7 +355,9 @@ class RolesTest {
     void gracefulRestartRunsTheFarewellAndEndsTheInput() {
         var life = new ArrayList<String>();
 
-        Simulation.of(leaving(Duration.ofSeconds(5), life)).nemesis().run(1, run -> run.after(SECOND, () -> run.restart("store0")));
+        Simulation.of(leaving(Duration.ofSeconds(5), life))
+                .nemesis()
+                .run(1, run -> run.after(SECOND, () -> run.restart("store0")));
 
         assertThat(life).containsExactly("start", "farewell", "EndOfInput", "start");
     }
