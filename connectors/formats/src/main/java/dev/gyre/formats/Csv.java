@@ -2,7 +2,6 @@ package dev.gyre.formats;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.gyre.core.codec.Utf8;
 import dev.gyre.core.types.Presence;
 import dev.gyre.stream.io.FileFormat;
 import dev.gyre.stream.io.OutputFormat;
@@ -292,7 +291,7 @@ public final class Csv<T> implements FileFormat<T>, OutputFormat<T> {
 
     @Override
     public Encoder<T> newEncoder() {
-        return record -> Utf8.encode(printer.row(record) + options.terminator);
+        return printer.newEncoder();
     }
 
     /** Returns the byte order mark and the row of column names, as far as the options ask for them. */

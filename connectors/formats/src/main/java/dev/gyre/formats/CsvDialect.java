@@ -13,6 +13,9 @@ import java.util.function.IntPredicate;
  * that Jackson's generator does not know.
  */
 final class CsvDialect {
+    /** Needless quotes around the first cell, which show that a row is a record, and neither a spacer nor a header. */
+    static final IntPredicate RECORD_MARK = index -> index == 0;
+
     private static final char QUOTE = '"';
     private static final int USUAL_CELL_CHARS = 16;
 
@@ -182,57 +185,65 @@ final class CsvDialect {
         return join(cells, new BitSet());
     }
 
+    private String join(List<String> cells, BitSet emptyValues) {
+        return write(cells, markedCells(cells, emptyValues));
+    }
+
     /**
-     * Returns a row in which some empty cells are quoted, to tell them from missing values.
+     * Returns the cells of a row that get quotes whatever their text. Some empty cells do, to tell them from missing values.
      *
      * @throws IllegalArgumentException if there are such cells and all others are blank, because quotes then mark the row
      */
-    String join(List<String> cells, BitSet emptyValues) {
+    IntPredicate markedCells(List<String> cells, BitSet emptyValues) {
         if (!areBlank(cells)) {
-            return write(cells, emptyValues::get);
+            return emptyValues::get;
         }
         if (hasQuotes && !emptyValues.isEmpty()) {
             throw new IllegalArgumentException("column " + (emptyValues.nextSetBit(0) + 1)
                     + " is empty in a row without any text, where it would be read as a missing value; replace it with"
                     + " a missing value, or make its component required");
         }
-        return joinMarked(cells);
+        return RECORD_MARK;
     }
 
-    /** Returns a row whose first cell has needless quotes, which show that it is a record, and neither a spacer nor a header. */
-    String joinMarked(List<String> cells) {
-        return write(cells, index -> index == 0);
-    }
-
-    /** Returns whether a row is one from {@link #joinMarked}. */
+    /** Returns whether a row has the {@link #RECORD_MARK}. */
     boolean isMarked(List<String> cells, String row) {
-        return joinMarked(cells).equals(row) && !join(cells).equals(row);
+        return write(cells, RECORD_MARK).equals(row) && !join(cells).equals(row);
     }
 
-    private String write(List<String> cells, IntPredicate isQuoted) {
+    /** Returns the row of some cells, with quotes around the marked ones and those that need them. */
+    String write(List<String> cells, IntPredicate isMarked) {
         var row = new StringBuilder(USUAL_CELL_CHARS * cells.size());
         for (int i = 0; i < cells.size(); i++) {
-            var cell = cells.get(i);
             if (i > 0) {
                 row.append(delimiter);
             }
-            if (hasQuotes && (needsQuotes(cell) || isQuoted.test(i))) {
-                row.append(QUOTE).append(cell.replace("\"", "\"\"")).append(QUOTE);
-            } else {
-                row.append(cell);
-            }
+            row.append(spell(cells.get(i), isMarked.test(i)));
         }
         return row.toString();
     }
 
-    /** Returns whether a reader would trim {@code cell}, take it apart or miss its escape. */
+    /** Returns a cell as it stands in its row. */
+    String spell(String cell, boolean isMarked) {
+        return hasQuotes && (isMarked || needsQuotes(cell)) ? QUOTE + cell.replace("\"", "\"\"") + QUOTE : cell;
+    }
+
     private boolean needsQuotes(String cell) {
         for (int i = 0; i < cell.length(); i++) {
-            char c = cell.charAt(i);
-            if (c == delimiter || c == QUOTE || c == '\r' || c == '\n') {
+            if (isSpecial(cell.charAt(i))) {
                 return true;
             }
         }
+        return hasFragileEnd(cell);
+    }
+
+    /** Returns whether a reader would take a cell without quotes apart at this character. */
+    boolean isSpecial(char c) {
+        return c == delimiter || c == QUOTE || c == '\r' || c == '\n';
+    }
+
+    /** Returns whether a reader would trim a cell without quotes, or miss its escape. */
+    boolean hasFragileEnd(String cell) {
         return !cell.isEmpty()
                 && (cell.charAt(0) <= ' '
                         || cell.charAt(0) == '\ufeff'

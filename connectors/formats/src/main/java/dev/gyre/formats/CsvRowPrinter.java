@@ -1,9 +1,12 @@
 package dev.gyre.formats;
 
+import dev.gyre.stream.io.OutputFormat;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.IntPredicate;
 
 /** Converts records to the rows of a CSV file. It is thread-safe. */
 final class CsvRowPrinter<T> {
@@ -32,6 +35,16 @@ final class CsvRowPrinter<T> {
 
     /** Returns the row of a record, without its line terminator. */
     String row(T record) {
+        return print(record, dialect::write);
+    }
+
+    /** Returns an encoder of rows with their line terminators, for one thread. */
+    OutputFormat.Encoder<T> newEncoder() {
+        var buffer = new CsvRowBuffer(dialect, options.terminator);
+        return record -> print(record, buffer::write);
+    }
+
+    private <R> R print(T record, BiFunction<List<String>, IntPredicate, R> writer) {
         var cells = new String[cellTypes.size()];
         var emptyValues = new BitSet(0);
         for (int i = 0; i < cells.length; i++) {
@@ -43,7 +56,8 @@ final class CsvRowPrinter<T> {
             }
         }
         var row = checked(Arrays.asList(cells));
-        return options.hasHeader && areHeadings(row) ? dialect.joinMarked(row) : dialect.join(row, emptyValues);
+        boolean resemblesHeader = options.hasHeader && areHeadings(row);
+        return writer.apply(row, resemblesHeader ? CsvDialect.RECORD_MARK : dialect.markedCells(row, emptyValues));
     }
 
     private boolean areHeadings(List<String> cells) {

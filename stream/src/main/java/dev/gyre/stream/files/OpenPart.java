@@ -1,9 +1,9 @@
 package dev.gyre.stream.files;
 
 import dev.gyre.stream.io.Compression;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +16,9 @@ final class OpenPart {
     private final Optional<Compression> compression;
 
     /** Grows with use, since a writer may have thousands of files that get few bytes each. */
-    private ByteArrayOutputStream buffer = new ByteArrayOutputStream(0);
+    private byte[] buffer = new byte[0];
+
+    private int bufferedBytes;
 
     /** The stream of the bytes that have left the buffer since the last flush, or null if there are none. */
     private @Nullable OutputStream unflushed;
@@ -30,9 +32,14 @@ final class OpenPart {
     }
 
     void append(byte[] bytes) throws IOException {
-        buffer.writeBytes(bytes);
+        int size = Math.addExact(bufferedBytes, bytes.length);
+        if (size > buffer.length) {
+            buffer = Arrays.copyOf(buffer, Math.max(size, 2 * buffer.length));
+        }
+        System.arraycopy(bytes, 0, buffer, bufferedBytes, bytes.length);
+        bufferedBytes = size;
         plainBytes += bytes.length;
-        if (buffer.size() >= BUFFER_BYTES) {
+        if (size >= BUFFER_BYTES) {
             drain();
         }
     }
@@ -42,8 +49,8 @@ final class OpenPart {
             var stream = new PartStream();
             unflushed = compression.isPresent() ? compression.get().compress(stream) : stream;
         }
-        buffer.writeTo(unflushed);
-        buffer.reset();
+        unflushed.write(buffer, 0, bufferedBytes);
+        bufferedBytes = 0;
     }
 
     /** Returns the number of bytes appended, before compression. */
@@ -53,10 +60,10 @@ final class OpenPart {
 
     /** Passes all bytes on to the file, which is then complete as it is, and releases the buffer and the compressor. */
     void flush() throws IOException {
-        if (buffer.size() > 0) {
+        if (bufferedBytes > 0) {
             drain();
         }
-        buffer = new ByteArrayOutputStream(0);
+        buffer = new byte[0];
         var stream = unflushed;
         if (stream != null) {
             unflushed = null;
@@ -72,7 +79,7 @@ final class OpenPart {
     /** Discards the bytes that are still buffered, and releases the native memory of a compressor. */
     void discard() throws IOException {
         isDiscarded = true;
-        buffer.reset();
+        bufferedBytes = 0;
         flush();
     }
 
