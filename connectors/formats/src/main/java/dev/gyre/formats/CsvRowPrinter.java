@@ -1,5 +1,6 @@
 package dev.gyre.formats;
 
+import dev.gyre.formats.mapping.Components;
 import dev.gyre.stream.io.OutputFormat;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /** Converts records to the rows of a CSV file. It is thread-safe. */
 final class CsvRowPrinter<T> {
@@ -15,7 +17,7 @@ final class CsvRowPrinter<T> {
     private final CsvDialect dialect;
     private final List<String> names;
     private final String missingValue;
-    private final List<CellType> cellTypes;
+    private final Components components;
 
     CsvRowPrinter(RecordType<T> type, CsvOptions options) {
         this.type = type;
@@ -23,9 +25,19 @@ final class CsvRowPrinter<T> {
         this.dialect = new CsvDialect(options.delimiter.orElse(','), options);
         this.names = type.columns().stream().map(Column::name).toList();
         this.missingValue = options.missingValues.isEmpty() ? "" : options.missingValues.getFirst();
-        this.cellTypes = type.columns().stream()
-                .map(column -> CellType.of(column, options, dialect.delimiter()))
-                .toList();
+        this.components = new Components(
+                type.shape(),
+                IntStream.range(0, names.size()).mapToObj(this::conversion).toList());
+    }
+
+    /** Returns the conversion of a component to its text, or to null if it is missing. */
+    private Components.Conversion conversion(int column) {
+        var printer = CellType.of(type.columns().get(column), options, dialect.delimiter())
+                .printer();
+        return new Components.Conversion(column, column, component -> {
+            Object value = component instanceof Optional<?> optional ? optional.orElse(null) : component;
+            return value == null ? null : printer.apply(value);
+        });
     }
 
     /** Returns the header, without its line terminator. */
@@ -45,13 +57,13 @@ final class CsvRowPrinter<T> {
     }
 
     private <R> R print(T record, BiFunction<List<String>, IntPredicate, R> writer) {
-        var cells = new String[cellTypes.size()];
+        var cells = new String[names.size()];
+        components.convert(record, cells);
         var emptyValues = new BitSet(0);
         for (int i = 0; i < cells.length; i++) {
-            var component = type.get(record, i);
-            Object value = component instanceof Optional<?> optional ? optional.orElse(null) : component;
-            cells[i] = value == null ? missingValue : cellTypes.get(i).printer().apply(value);
-            if (value != null && cells[i].isEmpty() && type.columns().get(i).mayBeEmptyOrMissing()) {
+            if (cells[i] == null) {
+                cells[i] = missingValue;
+            } else if (cells[i].isEmpty() && type.columns().get(i).mayBeEmptyOrMissing()) {
                 emptyValues.set(i);
             }
         }

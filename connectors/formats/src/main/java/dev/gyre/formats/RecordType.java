@@ -69,7 +69,7 @@ final class RecordType<T> {
         }
     }
 
-    @Nullable Object get(T record, int column) {
-        return shape.get(record, column);
+    RecordShape shape() {
+        return shape;
     }
 }

@@ -8,6 +8,7 @@ import dev.gyre.stream.io.FileSink;
 import dev.gyre.stream.io.OutputFormat;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * The format of Parquet files whose rows are records of one class, for {@link FileSink} and {@link CompleteFiles}.
@@ -31,11 +32,13 @@ public final class Parquet<T> implements OutputFormat<T>, BinaryFormat<T> {
     private final Class<T> type;
     private final DataType.Struct struct;
     private final Column root;
+    private final UnaryOperator<Object> toRow;
 
     private Parquet(Class<T> type, DataType.Struct struct) {
         this.type = type;
         this.struct = struct;
         this.root = Column.of(type.getSimpleName(), struct, false);
+        this.toRow = Mapping.writer(struct, root.layout());
     }
 
     /**
@@ -64,7 +67,6 @@ public final class Parquet<T> implements OutputFormat<T>, BinaryFormat<T> {
     /** Returns an encoder of rows, which the {@link #finisher} turns into columns. */
     @Override
     public Encoder<T> newEncoder() {
-        var toRow = Mapping.writer(struct, root.layout());
         return toRow.andThen(StagedRows.encoder(root))::apply;
     }
 

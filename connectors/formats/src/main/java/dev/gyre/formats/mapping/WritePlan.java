@@ -3,12 +3,13 @@ package dev.gyre.formats.mapping;
 import dev.gyre.core.codec.Utf8;
 import dev.gyre.formats.MalformedRecordException;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -128,36 +129,41 @@ final class WritePlan {
     private static UnaryOperator<Object> struct(DataType.Struct struct, Layout.Struct stored) {
         var name = struct.shape().type().getSimpleName();
         var fields = stored.fields().get();
-        var written = new TreeMap<String, Function<Object, @Nullable Object>>();
+        var written = new BitSet();
+        var conversions = new ArrayList<Components.Conversion>();
         for (int i = 0; i < struct.fields().size(); i++) {
-            int index = i;
             var component = struct.fields().get(i);
             var where = name + "." + component.name();
             var field = Mapping.fieldOf(component, fields)
                     .orElseThrow(() -> new SchemaMismatch(
                             where + " is not among the fields " + Mapping.namesOf(fields) + ", and would be lost"));
             var step = slot(where, component.slot(), field.layout());
-            if (written.put(field.name(), record -> step.apply(struct.shape().get(record, index))) != null) {
+            int place = fields.indexOf(field);
+            if (written.get(place)) {
                 throw new SchemaMismatch(
                         where + " and another component both match the field " + field.name() + "; remove one");
             }
+            written.set(place);
+            conversions.add(new Components.Conversion(i, place, step::apply));
         }
-        var getters = fields.stream()
-                .map(field -> written.computeIfAbsent(field.name(), absent -> fallback(name, field)))
-                .toList();
+        @Nullable Object[] fallbacks = new Object[fields.size()];
+        for (int place = 0; place < fallbacks.length; place++) {
+            fallbacks[place] = written.get(place) ? null : fallback(name, fields.get(place));
+        }
+        var components = new Components(struct.shape(), conversions);
         return record -> {
-            var values = new ArrayList<@Nullable Object>(getters.size());
-            getters.forEach(getter -> values.add(getter.apply(record)));
-            return stored.create().apply(values);
+            @Nullable Object[] values = fallbacks.clone();
+            components.convert(record, values);
+            return stored.create().apply(Arrays.asList(values));
         };
     }
 
-    private static Function<Object, @Nullable Object> fallback(String record, Layout.Field field) {
+    private static @Nullable Object fallback(String record, Layout.Field field) {
         if (field.fallback().isEmpty() && !(field.layout() instanceof Layout.OrNull)) {
             throw new SchemaMismatch(
                     record + " has no component for the field " + field.name() + ", which has no default");
         }
-        return any -> field.fallback().orElse(null);
+        return field.fallback().orElse(null);
     }
 
     private static Object encodable(Object text) {
