@@ -33,7 +33,7 @@ final class CsvRowBuffer {
         size = 0;
         for (int i = 0; i < cells.size(); i++) {
             var cell = cells.get(i);
-            if (isMarked.test(i) || dialect.hasFragileEnd(cell) || !appendPlain(cell)) {
+            if (isMarked.test(i) || !appendPlain(cell)) {
                 append(Utf8.encode(dialect.spell(cell, isMarked.test(i))));
             }
             append(i < cells.size() - 1 ? delimiter : terminator);
@@ -41,7 +41,7 @@ final class CsvRowBuffer {
         return Arrays.copyOf(bytes, size);
     }
 
-    /** Appends a cell if it is ASCII without special characters, and returns whether it is. */
+    /** Appends a cell if it is ASCII and certainly needs no quotes, and returns whether it has. */
     private boolean appendPlain(String cell) {
         int length = cell.length();
         var to = reserve(length);
@@ -53,15 +53,21 @@ final class CsvRowBuffer {
             }
             to[at + i] = (byte) c;
         }
+        if (dialect.hasFragileEnd(cell)) {
+            return false;
+        }
         size = at + length;
         return true;
     }
 
     private void append(byte[] more) {
         var to = reserve(more.length);
-        for (byte next : more) {
-            to[size++] = next;
+        if (more.length == 1) { // a delimiter, for which a bulk copy takes longer
+            to[size] = more[0];
+        } else {
+            System.arraycopy(more, 0, to, size, more.length);
         }
+        size += more.length;
     }
 
     private byte[] reserve(int count) {

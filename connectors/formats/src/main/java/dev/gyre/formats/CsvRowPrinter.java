@@ -16,6 +16,7 @@ final class CsvRowPrinter<T> {
     private final CsvOptions options;
     private final CsvDialect dialect;
     private final List<String> names;
+    private final BitSet nameLengths = new BitSet();
     private final String missingValue;
     private final Components components;
 
@@ -24,6 +25,7 @@ final class CsvRowPrinter<T> {
         this.options = options;
         this.dialect = new CsvDialect(options.delimiter.orElse(','), options);
         this.names = type.columns().stream().map(Column::name).toList();
+        names.forEach(name -> nameLengths.set(name.length()));
         this.missingValue = options.missingValues.isEmpty() ? "" : options.missingValues.getFirst();
         this.components = new Components(
                 type.shape(),
@@ -68,11 +70,11 @@ final class CsvRowPrinter<T> {
             }
         }
         var row = checked(Arrays.asList(cells));
-        boolean resemblesHeader = options.hasHeader && areHeadings(row);
+        boolean resemblesHeader = options.hasHeader && areHeadings(cells);
         return writer.apply(row, resemblesHeader ? CsvDialect.RECORD_MARK : dialect.markedCells(row, emptyValues));
     }
 
-    private boolean areHeadings(List<String> cells) {
+    private boolean areHeadings(String[] cells) {
         for (var cell : cells) {
             if (!isHeading(cell)) {
                 return false;
@@ -82,6 +84,9 @@ final class CsvRowPrinter<T> {
     }
 
     private boolean isHeading(String cell) {
+        if (!nameLengths.get(cell.length())) {
+            return false;
+        }
         for (var name : names) {
             if (name.equalsIgnoreCase(cell)) {
                 return true;

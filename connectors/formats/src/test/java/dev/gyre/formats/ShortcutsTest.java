@@ -1,14 +1,18 @@
 package dev.gyre.formats;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.dataformat.csv.CsvGenerator;
 import com.fasterxml.jackson.dataformat.csv.CsvMapper;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Sweep;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -38,6 +42,47 @@ class ShortcutsTest {
             assertThatCode(() -> assertThat(row + "\n").isEqualTo(JACKSON.writeValueAsString(cells)))
                     .doesNotThrowAnyException();
         });
+    }
+
+    record Note(String text, Optional<String> remark, double amount) {}
+
+    @Test
+    @Sweep
+    void encodedRowsAreTheUtf8OfTheirLines() {
+        var plain = Csv.of(Note.class);
+        var formats = List.of(plain, plain.keepFormulas(), plain.delimiter('.'), plain.delimiter('§'));
+        var encoders = formats.stream().map(Csv::newEncoder).toList();
+        Seeds.of(2_000, 50_000).forEachRandom(random -> {
+            var alphabet = "abcdefgh,.§\"\n\r\t ='é\u007f\u0080€\ufeff";
+            var note = new Note(
+                    text(random, alphabet, 4),
+                    Optional.of(text(random, alphabet, 4)).filter(any -> random.nextBoolean()),
+                    random.nextInt(-100, 100) / 4.0);
+            int format = random.nextInt(formats.size());
+
+            synchronized (encoders) {
+                assertThat(encoders.get(format).encode(note))
+                        .isEqualTo((formats.get(format).line(note) + "\n").getBytes(UTF_8));
+            }
+        });
+    }
+
+    record Faulty(int id, String text) {
+        @Override
+        public String text() {
+            throw new IllegalStateException("no text");
+        }
+    }
+
+    @Test
+    void failingAccessorIsReportedAsByReflection() {
+        var record = new Faulty(1, "a");
+        var reflective = catchThrowable(() -> RecordType.shapeOf(Faulty.class).get(record, 1));
+
+        assertThatThrownBy(() -> Csv.of(Faulty.class).line(record))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessage(reflective.getMessage())
+                .hasCauseInstanceOf(IllegalStateException.class);
     }
 
     @Test

@@ -9,6 +9,9 @@ import java.util.List;
 
 /** Translates a tree of {@link Column}s into the schema of a Parquet file. */
 final class WrittenSchema {
+    /** The name of the repeated group between a list and its element. */
+    static final String LIST_GROUP = "list";
+
     private WrittenSchema() {}
 
     /** Returns the schema. A file's footer has it as a flat list, in depth-first order. */
@@ -27,7 +30,7 @@ final class WrittenSchema {
             case STRUCT -> addGroup(column.name(), repetition, column.children(), elements);
             case LIST -> {
                 elements.add(SchemaElement.group(column.name(), repetition, 1, LogicalType.list()));
-                addGroup("list", RepetitionType.REPEATED, column.children(), elements);
+                addGroup(LIST_GROUP, RepetitionType.REPEATED, column.children(), elements);
             }
             case MAP -> {
                 var entry = column.children().getFirst();
