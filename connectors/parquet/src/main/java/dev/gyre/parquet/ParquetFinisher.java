@@ -19,7 +19,7 @@ final class ParquetFinisher implements OutputFormat.Finisher {
             Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
 
     /** The staged bytes that are turned into columns at a time: few enough to stay in the processor's cache. */
-    private static final int BATCH_BYTES = 32 << 10;
+    static final int BATCH_BYTES = 32 << 10;
 
     private static final WriterConfig CONFIG = WriterConfig.builder()
             .codec(CompressionCodec.ZSTD)
