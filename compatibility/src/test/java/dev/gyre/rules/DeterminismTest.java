@@ -85,7 +85,6 @@ class DeterminismTest {
             "dev.gyre.core.simulation.NodeThread", // refuses calls from other threads
             "dev.gyre.examples.kv.Kv", // a command line client, which waits for replies
             "dev.gyre.examples.sqlite.SqliteServer", // runs a replica until the JVM shuts down
-            "dev.gyre.examples.shop.Shop", // runs a node until the JVM shuts down
             "dev.gyre.examples.leases.LockService", // a command line client, which times its lease
             "dev.gyre.core.codec.DeepStack"); // parses deeply nested JSON on a thread with a large stack
 

@@ -7,7 +7,9 @@ import dev.gyre.core.StorageException;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.config.Configuration;
 import dev.gyre.core.config.InvalidSetting;
+import dev.gyre.core.host.Application;
 import dev.gyre.core.host.NetworkHost;
+import dev.gyre.core.host.ServiceRole;
 import dev.gyre.core.host.StdioHost;
 import dev.gyre.core.log.SafeLogger;
 import dev.gyre.net.host.ShutdownSignals;
@@ -16,8 +18,12 @@ import dev.gyre.net.training.TrainingRun;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.Security;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -50,12 +56,32 @@ public final class NetHost implements NetworkHost {
      */
     @Override
     public <M, S> int run(Class<M> payloads, ServiceFactory<M, S> factory, Configuration configuration) {
+        var training = System.getProperty(TRAINING_PROPERTY);
+        return exitCodeOf(() -> training == null
+                ? serve(payloads, factory, configuration)
+                : train(payloads, factory, configuration, Path.of(training)));
+    }
+
+    /** Runs nodes of an application until the process is told to end, or one of them fails. The exit codes are those of a single node. */
+    @Override
+    public int run(Application application, boolean isAll, List<String> flags) {
+        return exitCodeOf(() -> {
+            var all = isAll ? RoleSettings.ofAll(application, flags) : List.of(RoleSettings.ofOne(application, flags));
+            var nodes = all.stream()
+                    .<NetNode<?, ?>>map(node -> start(node, node.role()))
+                    .toList();
+            return await(nodes, all.getFirst().settings().stopTimeout());
+        });
+    }
+
+    private static <M, S> NetNode<M, S> start(RoleSettings node, ServiceRole<M, S> role) {
+        return start(node.settings(), node.options(), role.payloads(), node.configuring(role.factory()));
+    }
+
+    private static int exitCodeOf(IntSupplier program) {
         disableDnsCache();
         try {
-            var training = System.getProperty(TRAINING_PROPERTY);
-            return training == null
-                    ? serve(payloads, factory, configuration)
-                    : train(payloads, factory, configuration, Path.of(training));
+            return program.getAsInt();
         } catch (IllegalArgumentException e) {
             System.err.println("error: " + e.getMessage());
             return EXIT_MISUSE;
@@ -73,12 +99,7 @@ public final class NetHost implements NetworkHost {
         var parser = new SettingsParser(config);
         var settings = parser.settings();
         var node = start(settings, parser.options(), payloads, parser.configuring(factory));
-        ShutdownSignals.handle(() -> {
-            if (!node.stop(settings.stopTimeout())) {
-                Runtime.getRuntime().halt(StdioHost.EXIT_FAILED);
-            }
-        });
-        return await(node);
+        return await(List.of(node), settings.stopTimeout());
     }
 
     private static <M, S> int train(Class<M> payloads, ServiceFactory<M, S> factory, Configuration config, Path file) {
@@ -127,9 +148,18 @@ public final class NetHost implements NetworkHost {
         }
     }
 
-    private static int await(NetNode<?, ?> node) {
+    /** Waits until all nodes have been shut down, or one has failed. They stop together, so that none waits for a successor in vain. */
+    private static int await(List<NetNode<?, ?>> nodes, Duration stopTimeout) {
+        ShutdownSignals.handle(() ->
+                nodes.forEach(node -> Thread.ofPlatform().name("gyre-stop").start(() -> {
+                    if (!node.stop(stopTimeout)) {
+                        Runtime.getRuntime().halt(StdioHost.EXIT_FAILED);
+                    }
+                })));
+        var ends = nodes.stream().map(NetNode::ended).toArray(CompletableFuture<?>[]::new);
         try {
-            node.ended().get();
+            CompletableFuture.anyOf(ends).get();
+            CompletableFuture.allOf(ends).get();
             return StdioHost.EXIT_OK;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

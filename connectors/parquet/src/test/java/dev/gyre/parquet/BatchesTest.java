@@ -2,6 +2,7 @@ package dev.gyre.parquet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.LocalJob;
@@ -54,6 +55,25 @@ class BatchesTest {
             running.await();
         }
         assertThat(read).isEqualTo(rows);
+    }
+
+    record DottedList(@JsonProperty("a.b") List<Long> numbers) {}
+
+    record DottedLeaf(@JsonProperty("a.b") Optional<Long> number) {}
+
+    @Test
+    void namesWithDots() throws IOException {
+        finish(Parquet.of(DottedLeaf.class), new DottedLeaf(Optional.empty()));
+        finish(Parquet.of(DottedList.class), new DottedList(List.of(1L)));
+    }
+
+    private static <T> void finish(Parquet<T> format, T row) throws IOException {
+        var staged = new ByteArrayOutputStream();
+        staged.writeBytes(format.header());
+        staged.writeBytes(format.newEncoder().encode(row));
+        format.finisher()
+                .orElseThrow()
+                .finish(new ByteArrayInputStream(staged.toByteArray()), new ByteArrayOutputStream());
     }
 
     private Row row() {

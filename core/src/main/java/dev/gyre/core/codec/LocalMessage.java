@@ -16,6 +16,11 @@ public record LocalMessage(
         return new LocalMessage(src, dest, ErrorBody.TYPE, OptionalLong.empty(), inReplyTo, error, 0);
     }
 
+    /** Returns this message with other ids. */
+    public LocalMessage between(String sender, String receiver) {
+        return new LocalMessage(sender, receiver, type, msgId, inReplyTo, payload, weight);
+    }
+
     @Override
     public ErrorBody error() throws MalformedPayload {
         return payload(ErrorBody.TYPES);

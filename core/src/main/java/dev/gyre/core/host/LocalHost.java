@@ -67,6 +67,7 @@ public final class LocalHost implements AutoCloseable {
     private static final Logger log = SafeLogger.of(LocalHost.class);
 
     private final List<String> nodeIds;
+    private final Optional<Application> application;
     private final LocalSettings settings;
     final LocalRouter router;
     private final Map<String, LocalNode<?, ?>> running = new ConcurrentHashMap<>();
@@ -90,6 +91,11 @@ public final class LocalHost implements AutoCloseable {
      * @param nodeIds the ids in the order in which every node will see them
      */
     public LocalHost(List<String> nodeIds, LocalSettings settings) {
+        this(nodeIds, settings, Optional.empty());
+    }
+
+    private LocalHost(List<String> nodeIds, LocalSettings settings, Optional<Application> application) {
+        this.application = application;
         this.nodeIds = List.copyOf(nodeIds);
         this.settings = settings;
         this.router = new LocalRouter(nodeIds);
@@ -109,6 +115,55 @@ public final class LocalHost implements AutoCloseable {
      */
     public static LocalHost of(int count, LocalSettings settings) {
         return new LocalHost(IntStream.range(0, count).mapToObj(i -> "n" + i).toList(), settings);
+    }
+
+    /**
+     * Creates a host for all nodes of an application, which {@link #startAll()} starts. As on a network, a node is a client to those of
+     * other roles, and its call to one that is down fails definitely.
+     *
+     * @since 0.6.0
+     */
+    public static LocalHost of(Application application, LocalSettings settings) {
+        return new LocalHost(application.nodeIds(), settings, Optional.of(application));
+    }
+
+    /**
+     * Starts all nodes of this host's application, and waits until every service has been created.
+     *
+     * @throws IllegalStateException if the host has no application or is closed, a node is already running, or a factory throws
+     * @since 0.6.0
+     */
+    public void startAll() {
+        var nodes = nodeIds.stream()
+                .<LocalNode<?, ?>>map(id -> begin(id, programOf(id)))
+                .toList();
+        nodes.forEach(LocalHost::awaitReady);
+    }
+
+    /**
+     * Starts or restarts a node of this host's application, and waits until its service has been created.
+     *
+     * @throws IllegalArgumentException if the application has no such node
+     * @throws IllegalStateException if the host has no application or is closed, the node is already running, or the factory throws
+     * @since 0.6.0
+     */
+    public void start(String id) {
+        awaitReady(begin(id, programOf(id)));
+    }
+
+    private NodeLaunchSpec<?, ?> programOf(String id) {
+        return program(application
+                .orElseThrow(() -> new IllegalStateException("this host has no application: pass the service to start"))
+                .roleOf(id));
+    }
+
+    private static <M, S> NodeLaunchSpec<M, S> program(ServiceRole<M, S> role) {
+        return program(role.payloads(), role.factory(), List.of());
+    }
+
+    /** Returns the role of a node, unless that is a client or the host has no application. */
+    Optional<ServiceRole<?, ?>> roleOf(String id) {
+        return application.filter(any -> nodeIds.contains(id)).map(roles -> roles.roleOf(id));
     }
 
     /** Returns the ids of the cluster's nodes, whether or not they are running. */

@@ -140,8 +140,8 @@ final class LocalNode<M, S> {
     }
 
     private void run() {
-        var setup = new RealTimeNode.Setup(
-                id, host.nodeIds(), program.arguments(), THREAD_PREFIX + id + "-", settings.spin());
+        var peers = host.roleOf(id).map(ServiceRole::nodeIds).orElse(host.nodeIds());
+        var setup = new RealTimeNode.Setup(id, peers, program.arguments(), THREAD_PREFIX + id + "-", settings.spin());
         try (var node = new RealTimeNode(setup, inbox, transport, this::openFiles)) {
             try {
                 node.start(program.types(), (NodeContext<M, S> context) -> {

@@ -3,6 +3,7 @@ package dev.gyre.core.host;
 import dev.gyre.core.Internal;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.config.Configuration;
+import java.util.List;
 import java.util.ServiceLoader;
 
 /**
@@ -27,6 +28,14 @@ public interface NetworkHost {
      * @return the exit code for the process
      */
     <M, S> int run(Class<M> payloads, ServiceFactory<M, S> factory, Configuration configuration);
+
+    /**
+     * Runs one node of an application or all of them, and blocks until they stop.
+     *
+     * @param flags the arguments of the process, which have not been checked
+     * @return the exit code for the process
+     */
+    int run(Application application, boolean isAll, List<String> flags);
 
     /**
      * Returns the implementation that is on the class path or module path.

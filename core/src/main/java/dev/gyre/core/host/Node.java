@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
 
 /**
@@ -79,7 +80,7 @@ public final class Node {
             throw Help.exit(e);
         }
         if (config.isNetwork() || isTraining) {
-            runOnNetwork(payloads, factory, config);
+            exitWith(network -> network.run(payloads, factory, config));
             return;
         }
         System.setOut(System.err);
@@ -92,7 +93,8 @@ public final class Node {
         System.exit(code);
     }
 
-    private static <M, S> void runOnNetwork(Class<M> payloads, ServiceFactory<M, S> factory, Configuration config) {
+    /** Runs something on the network, and exits with its code. */
+    static void exitWith(ToIntFunction<NetworkHost> program) {
         NetworkHost host;
         try {
             host = NetworkHost.find();
@@ -101,7 +103,7 @@ public final class Node {
             System.exit(StdioHost.EXIT_FAILED);
             return;
         }
-        System.exit(host.run(payloads, factory, config));
+        System.exit(program.applyAsInt(host));
     }
 
     /** Shuts the node down gracefully from a shutdown hook. The JVM stays alive until this method returns. */

@@ -9,6 +9,7 @@ import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.codec.LocalMessage;
 import dev.gyre.core.explain.Inspector;
 import dev.gyre.core.log.LogText;
+import dev.gyre.core.loop.RemoteCalls;
 import dev.gyre.core.types.Origin;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +76,7 @@ final class NodeFindings {
                 && (message.msgId().isEmpty() || audit.hasRoles())
                 && !audit.hasUpgrade()
                 && !isFromGyre(message);
-        var sender = RemoteCallers.callerOf(message.src()).orElse(message.src());
+        var sender = RemoteCalls.nodeOf(message.src());
         var kind = isMalformed ? SimulationProblem.MESSAGE_MALFORMED : SimulationProblem.MESSAGE_REFUSED;
         add(
                 kind.problem(node + (isMalformed ? " could not read" : " refused") + " a \"" + message.type()

@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.host.Application;
 import dev.gyre.core.nemesis.Faults;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,21 +12,48 @@ import java.util.stream.Stream;
  *
  * @param own the role of the simulation's own nodes, unless they are just numbered
  * @param others the roles that run beside them
+ * @param application the description from which they come, if there is one
  */
-record Roles(Optional<SimulatedRole<?, ?>> own, List<SimulatedRole<?, ?>> others) {
-    static final Roles NONE = new Roles(Optional.empty(), List.of());
+record Roles(Optional<SimulatedRole<?, ?>> own, List<SimulatedRole<?, ?>> others, Optional<Application> application) {
+    static final Roles NONE = new Roles(Optional.empty(), List.of(), Optional.empty());
 
     Roles withOwn(Optional<SimulatedRole<?, ?>> role) {
-        return new Roles(role, others);
+        return new Roles(role, others, application);
     }
 
+    /** Adds a role, or replaces that of the application with a variant. */
     Roles with(SimulatedRole<?, ?> role) {
-        if (all().anyMatch(known -> known.name().equals(role.name()))) {
-            throw new IllegalArgumentException("the simulation already has a role named " + role.name());
+        var names = others.stream().map(SimulatedRole::name).toList();
+        int index = names.indexOf(role.name());
+        if (isOwn(role) || (index >= 0 && !isDescribed(role.name()))) {
+            throw new IllegalArgumentException("the simulation already has a role named " + role.name()
+                    + (isOwn(role) ? "; to replace its own role, call running" : ""));
         }
         var more = new ArrayList<>(others);
-        more.add(role);
-        return new Roles(own, List.copyOf(more));
+        if (index >= 0) {
+            more.set(index, role);
+        } else {
+            more.add(role);
+        }
+        return new Roles(own, List.copyOf(more), application);
+    }
+
+    private boolean isDescribed(String name) {
+        return application.stream()
+                .flatMap(it -> it.roles().stream())
+                .anyMatch(role -> role.name().equals(name));
+    }
+
+    /** Returns whether one node may call another of another role. That is limited only between the roles of the application. */
+    boolean mayCall(String caller, String callee) {
+        if (application.isEmpty()) {
+            return true;
+        }
+        var from = of(caller).or(() -> own).orElseThrow(); // only the own role has nodes that join
+        var to = of(callee).or(() -> own).orElseThrow();
+        return !isDescribed(from.name())
+                || !isDescribed(to.name())
+                || application.get().roleOf(from.nodeIds().getFirst()).callees().contains(to.name());
     }
 
     Stream<SimulatedRole<?, ?>> all() {

@@ -98,7 +98,7 @@ final class SimulatedCluster implements FaultTarget {
         stubs().forEach(network::nameStub);
         if (!roles.others().isEmpty()) {
             parts.stream().filter(part -> machines.contains(part.id())).forEach(part -> partsById.put(part.id(), part));
-            network.treatAsRemote(this::isRemote);
+            network.treatAsRemote(this::isRemote, letter -> roles.mayCall(letter.src(), letter.dest()));
             timeline.audit().withRoles();
         }
         for (var link : simulation.linkLatencies()) {

@@ -1,12 +1,10 @@
 package dev.gyre.core.simulation;
 
-import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Internal;
-import dev.gyre.core.NodeProblem;
-import dev.gyre.core.RpcError;
 import dev.gyre.core.audit.Resource;
 import dev.gyre.core.codec.ErrorBody;
 import dev.gyre.core.harness.Dice;
+import dev.gyre.core.loop.RemoteCalls;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -67,6 +65,7 @@ public final class SimulatedNetwork {
     private final List<Interception> interceptions = new ArrayList<>();
     private final Map<Fate, Set<String>> spared = new EnumMap<>(Fate.class);
     private Predicate<Letter> isRemote = letter -> false;
+    private Predicate<Letter> isDeclared = letter -> true;
     private Latency latency;
     private double loss;
     private double duplication;
@@ -193,9 +192,10 @@ public final class SimulatedNetwork {
         stubs.add(id);
     }
 
-    /** Selects the messages between clusters. A real host sends those as a client would: only as calls, and at most once. */
-    void treatAsRemote(Predicate<Letter> selects) {
+    /** Selects the messages between clusters. A real host sends those as a client would: only as calls, and at most once, and only if they are declared. */
+    void treatAsRemote(Predicate<Letter> selects, Predicate<Letter> declared) {
         isRemote = selects;
+        isDeclared = declared;
     }
 
     /** Exempts the messages to and from a node from random loss, duplication or reordering. */
@@ -267,9 +267,8 @@ public final class SimulatedNetwork {
             throw new IllegalArgumentException("unknown destination " + letter.dest() + "; the participants are "
                     + new TreeSet<>(endpoints.keySet()));
         }
-        if (letter.msgId().isEmpty() && letter.inReplyTo().isEmpty() && isRemote.test(letter)) {
-            throw new IllegalArgumentException(letter.dest() + " is a remote node, which " + letter.src()
-                    + " can only call: use rpc instead of send, or make their roles peers");
+        if (letter.inReplyTo().isEmpty() && isRemote.test(letter)) {
+            RemoteCalls.requireCall(letter.src(), letter.dest(), letter.isRequest(), isDeclared.test(letter));
         }
         long number = sent++;
         countUse(letter);
@@ -337,8 +336,7 @@ public final class SimulatedNetwork {
             timeline.after(RECONNECT_NANOS, () -> connect(number, call, copy, leftNanos - RECONNECT_NANOS));
         } else {
             observer.dropped(number, call, obstacle.get());
-            var problem = NodeProblem.NODE_UNREACHABLE.problem(call.dest() + " cannot be reached: " + obstacle.get());
-            var error = ErrorBody.of(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, problem));
+            var error = RemoteCalls.unreachable(call.dest(), obstacle.get());
             var failure =
                     new Letter(call.dest(), call.src(), ErrorBody.TYPE, OptionalLong.empty(), call.msgId(), error);
             long failureNumber = sent++;

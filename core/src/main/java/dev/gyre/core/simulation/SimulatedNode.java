@@ -33,6 +33,7 @@ import dev.gyre.core.loop.CallbackObserver;
 import dev.gyre.core.loop.HostPort;
 import dev.gyre.core.loop.LoopObserver;
 import dev.gyre.core.loop.NodeLoop;
+import dev.gyre.core.loop.RemoteCalls;
 import dev.gyre.core.types.Origin;
 import java.io.IOException;
 import java.time.Duration;
@@ -145,9 +146,6 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
             this.description = description;
         }
     }
-
-    /** The distance between the first message ids of consecutive incarnations. */
-    private static final long IDS_PER_INCARNATION = 1L << 32;
 
     /** Each incarnation takes a snapshot after 512 bytes to 16 KiB of log, which is up to a few hundred entries. */
     private static final int MIN_SNAPSHOT_BYTES = 512;
@@ -856,7 +854,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
 
         Incarnation(Dice random, int number) {
             this.random = random;
-            this.firstMessageId = 1 + number * IDS_PER_INCARNATION;
+            this.firstMessageId = 1 + number * RemoteCalls.IDS_PER_INCARNATION;
             this.loop = new NodeLoop(this, identity.id, identity.nodeIds, identity.arguments);
             this.runDueTimers = loop::runDueTimers;
             this.deliver = () -> {
@@ -868,8 +866,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
 
         private String senderOf(Letter letter) {
             return letter.isRequest() && watcher.isRemote(letter)
-                    ? RemoteCallers.connection(
-                            letter.src(), letter.msgId().getAsLong() / IDS_PER_INCARNATION, incarnations - 1L)
+                    ? RemoteCalls.connection(letter.src(), letter.msgId().getAsLong(), incarnations - 1L)
                     : letter.src();
         }
 
@@ -1174,17 +1171,12 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
 
         @Override
         public <P> void send(String dest, OptionalLong msgId, OptionalLong inReplyTo, P payload, PayloadTypes<P> sent) {
-            var caller = RemoteCallers.callerOf(dest);
-            if (caller.isPresent() && inReplyTo.isEmpty()) {
-                throw new IllegalArgumentException(dest + " is the connection of the remote node " + caller.get()
-                        + ", over which " + identity.id + " can only reply. To call that node, let it name its id in"
-                        + " the payload, or make their roles peers");
-            }
-            if (caller.isPresent() && !RemoteCallers.isOpen(dest, incarnations - 1L)) {
+            var receiver = RemoteCalls.receiver(identity.id, incarnations - 1L, dest, inReplyTo.isPresent());
+            if (receiver.isEmpty()) {
                 return;
             }
-            var letter = new Letter(
-                    identity.id, caller.orElse(dest), sent.of(payload).name(), msgId, inReplyTo, payload);
+            var letter =
+                    new Letter(identity.id, receiver.get(), sent.of(payload).name(), msgId, inReplyTo, payload);
             var wire = wireFormat;
             var leaving = wire == null ? letter : wire.transmit(letter, payload, sent);
             findings.sending(letter, incarnations);

@@ -1,12 +1,11 @@
 package dev.gyre.core.simulation;
 
 import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.host.ServiceRole;
 import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.search.FaultSelection;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 
 /**
  * One kind of node in a simulation of a whole application: its service, its number of nodes, and the faults that it must
@@ -27,13 +26,7 @@ import java.util.stream.IntStream;
  * @since 0.5.0
  */
 public final class SimulatedRole<M, S> {
-    /** Other characters separate the targets of faults. */
-    private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_-]*");
-
-    private final String name;
-    private final Version<M, S> first;
-    private final boolean isStub;
-    private final int count;
+    private final ServiceRole<M, S> role;
     private final Options options;
 
     /** One version of a role's program. */
@@ -50,12 +43,20 @@ public final class SimulatedRole<M, S> {
             Optional<FaultSelection> faults,
             Optional<Version<?, ?>> upgrade) {}
 
-    private SimulatedRole(String name, Version<M, S> first, boolean isStub, int count, Options options) {
-        this.name = name;
-        this.first = first;
-        this.isStub = isStub;
-        this.count = count;
+    private SimulatedRole(ServiceRole<M, S> role, Options options) {
+        this.role = role;
         this.options = options;
+    }
+
+    /**
+     * Returns the simulated form of a role of an application, to which settings for the simulation can be added.
+     *
+     * @since 0.6.0
+     */
+    public static <M, S> SimulatedRole<M, S> of(ServiceRole<M, S> role) {
+        var plain =
+                new SimulatedRole<>(role, new Options(List.of(), Optional.empty(), Optional.empty(), Optional.empty()));
+        return role.isStub() ? plain.nemesis(FaultSelection.WITHOUT_CRASHES) : plain;
     }
 
     /**
@@ -68,37 +69,21 @@ public final class SimulatedRole<M, S> {
      * @throws IllegalArgumentException if the name is not valid
      */
     public static <M, S> SimulatedRole<M, S> of(String name, Class<M> payloads, ServiceFactory<M, S> factory) {
-        var options = new Options(List.of(), Optional.empty(), Optional.empty(), Optional.empty());
-        return new SimulatedRole<>(requireName(name), new Version<>(payloads, factory), false, 3, options);
+        return of(ServiceRole.of(name, payloads, factory));
     }
 
     /**
      * Returns a role that stands for an outside system, such as a payment service. It has one node, whose id is the name. That
      * node never crashes, so it can keep its state in memory, but it is paused, and its messages are lost and delayed.
      *
-     * @throws IllegalArgumentException if the name is not {@linkplain #of valid}
+     * @throws IllegalArgumentException if the name is not {@linkplain #of(String, Class, ServiceFactory) valid}
      */
     public static <M, S> SimulatedRole<M, S> stub(String name, Class<M> payloads, ServiceFactory<M, S> factory) {
-        var role = of(name, payloads, factory).nemesis(FaultSelection.WITHOUT_CRASHES);
-        return new SimulatedRole<>(name, role.first, true, 1, role.options);
-    }
-
-    private static String requireName(String name) {
-        if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException(
-                    "the name of a role must start with a letter, and have only letters, digits,"
-                            + " - and _, but was \"" + name + "\"");
-        }
-        if (SimulatedNetwork.isClient(name)) {
-            throw new IllegalArgumentException(
-                    "the name of a role must not start with c, because such ids denote clients," + " but was \"" + name
-                            + "\". Choose another, or capitalize it");
-        }
-        return name;
+        return of(ServiceRole.stub(name, payloads, factory));
     }
 
     private SimulatedRole<M, S> with(Options changed) {
-        return new SimulatedRole<>(name, first, isStub, count, changed);
+        return new SimulatedRole<>(role, changed);
     }
 
     /**
@@ -107,11 +92,7 @@ public final class SimulatedRole<M, S> {
      * @throws IllegalArgumentException if {@code nodeCount} is less than 1, or if this is a stub and it is more
      */
     public SimulatedRole<M, S> nodes(int nodeCount) {
-        if (nodeCount < 1 || (isStub && nodeCount > 1)) {
-            throw new IllegalArgumentException("the role " + name + " must have " + (isStub ? "exactly" : "at least")
-                    + " 1 node, but the count was " + nodeCount);
-        }
-        return new SimulatedRole<>(name, first, isStub, nodeCount, options);
+        return new SimulatedRole<>(role.nodes(nodeCount), options);
     }
 
     /** Returns this role with a value of {@link dev.gyre.core.NodeContext#arguments}. By default there are none. */
@@ -157,18 +138,16 @@ public final class SimulatedRole<M, S> {
 
     /** Returns the name. */
     public String name() {
-        return name;
+        return role.name();
     }
 
     /** Returns the ids of the nodes. */
     public List<String> nodeIds() {
-        return isStub
-                ? List.of(name)
-                : IntStream.range(0, count).mapToObj(i -> name + i).toList();
+        return role.nodeIds();
     }
 
     Version<M, S> firstVersion() {
-        return first;
+        return new Version<>(role.payloads(), role.factory());
     }
 
     Optional<Version<?, ?>> newerVersion() {
@@ -184,7 +163,7 @@ public final class SimulatedRole<M, S> {
     }
 
     boolean isStub() {
-        return isStub;
+        return role.isStub();
     }
 
     boolean allows(String fault) {
@@ -201,6 +180,6 @@ public final class SimulatedRole<M, S> {
     /** Returns the name and the ids of the nodes. */
     @Override
     public String toString() {
-        return name + nodeIds();
+        return role.toString();
     }
 }

@@ -10,6 +10,8 @@ import dev.gyre.core.explain.Reporting;
 import dev.gyre.core.harness.RecoveryCheck;
 import dev.gyre.core.harness.SecondJvm;
 import dev.gyre.core.harness.ShrinkBudget;
+import dev.gyre.core.host.Application;
+import dev.gyre.core.host.ServiceRole;
 import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.search.ClusterSpec;
 import dev.gyre.core.search.FaultSelection;
@@ -160,6 +162,28 @@ public final class Simulation<M, S> {
     }
 
     /**
+     * Creates a simulation of all roles of an application. A call that the application does not {@linkplain ServiceRole#calling declare}
+     * fails the run. To limit the faults of a role or to upgrade it, pass a {@linkplain SimulatedRole#of(ServiceRole) variant} of it to
+     * {@link #with(SimulatedRole)}, or to {@link #running(SimulatedRole)} if it is the simulation's own.
+     *
+     * @param own the role of the simulation's own nodes, usually the one that clients call
+     * @throws IllegalArgumentException if the application has no role of that name
+     * @since 0.6.0
+     */
+    public static <M, S> Simulation<M, S> of(Application application, ServiceRole<M, S> own) {
+        var others = application.roles().stream()
+                .filter(role -> !role.name().equals(own.name()))
+                .<SimulatedRole<?, ?>>map(SimulatedRole::of)
+                .toList();
+        if (others.size() == application.roles().size()) {
+            throw new IllegalArgumentException(own.name() + " is none of the roles " + application.roles());
+        }
+        var simulation = of(SimulatedRole.of(own));
+        simulation.roles = new Roles(simulation.roles.own(), others, Optional.of(application));
+        return simulation;
+    }
+
+    /**
      * Sets the number of nodes, which are named {@code n0}, {@code n1} and so on. The default is 3, or 3 to 5 with a
      * {@link #nemesis}.
      *
@@ -204,7 +228,7 @@ public final class Simulation<M, S> {
      * Adds the nodes of a role. A simulation with roles is {@linkplain #thorough thorough}, and its faults are by default those
      * of {@code nemesis("all")}, which then include graceful restarts. They cannot be selected by {@link FaultKind}.
      *
-     * @throws IllegalArgumentException if the simulation has a role of that name
+     * @throws IllegalArgumentException if the simulation has a role of that name, other than one of its {@link Application}
      * @since 0.5.0
      */
     public Simulation<M, S> with(SimulatedRole<?, ?> role) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs each node of the shop as a process on loopback. */
+/** Runs the stores of the shop and one node of each other role as processes on loopback. */
 @Slow
 class ShopProcessesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -62,10 +62,12 @@ class ShopProcessesTest {
     }
 
     private void startAll(Path folder) throws IOException {
-        IDS.forEach(id -> addresses.put(id, "127.0.0.1:" + FreePorts.next()));
-        var nodes = IDS.stream().map(id -> id + "=" + addressOf(id)).collect(joining(","));
+        Shop.APPLICATION.nodeIds().forEach(id -> addresses.put(id, "127.0.0.1:" + FreePorts.next()));
+        var nodes =
+                addresses.keySet().stream().map(id -> id + "=" + addressOf(id)).collect(joining(","));
         for (var id : IDS) {
-            String[] arguments = {"start", id, nodes, "--data-dir", folder.toString(), "--cluster-state=new"};
+            String[] arguments = {"--node", id, "--peers", nodes, "--data-dir", folder.toString(), "--cluster-state=new"
+            };
             processes.put(id, ChildProcess.java(folder.resolve(id + ".log"), Map.of(), Shop.class, arguments));
         }
     }

@@ -5,10 +5,8 @@ import static java.util.stream.Collectors.summingLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.Outcome;
-import dev.gyre.core.simulation.SimulatedRole;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
-import dev.gyre.replica.ReplicaProtocol;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
@@ -19,20 +17,8 @@ import org.junit.jupiter.api.Test;
 class ShopSimulationTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private final SimulatedRole<ReplicaProtocol, Runnable> stores =
-            SimulatedRole.of("store", ReplicaProtocol.class, Store::create).nodes(3);
-    private final SimulatedRole<Gateway.Msg, Void> gateways =
-            SimulatedRole.of("gateway", Gateway.Msg.class, node -> new Gateway(node, stores.nodeIds()));
-    private final SimulatedRole<Treasurer.Msg, Runnable> treasurers =
-            SimulatedRole.of("treasurer", Treasurer.Msg.class, node -> new Treasurer(node, stores.nodeIds()));
-    private final SimulatedRole<Payments.Msg, Void> stub =
-            SimulatedRole.stub(Payments.NODE, Payments.Msg.class, PaymentsStub::new);
-
-    final Simulation<Gateway.Msg, Void> shop = Simulation.of(gateways.nodes(2))
-            .with(stores)
-            .with(treasurers)
-            .with(stub)
-            .settle(Duration.ofSeconds(30));
+    final Simulation<Gateway.Msg, Void> shop =
+            Simulation.of(Shop.APPLICATION, Shop.GATEWAYS).settle(Duration.ofSeconds(30));
 
     @Test
     @Slow
@@ -62,7 +48,7 @@ class ShopSimulationTest {
             var payments = run.service(Payments.NODE, PaymentsStub.class);
             var charged = payments.charges.values();
             var earned = charged.stream().collect(groupingBy(Order::seller, summingLong(Order::cents)));
-            var holders = run.nodeIds(treasurers).stream()
+            var holders = Shop.TREASURERS.nodeIds().stream()
                     .filter(id -> run.service(id, Treasurer.class).holdsLock());
             assertThat(charged)
                     .as("charges")

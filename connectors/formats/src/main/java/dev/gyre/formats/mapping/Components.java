@@ -4,11 +4,9 @@ import static java.lang.invoke.MethodType.methodType;
 
 import dev.gyre.core.types.RecordShape;
 import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +16,16 @@ import org.jspecify.annotations.Nullable;
  * written for the record. It does so for each instance, so keep one for as long as possible. Thread-safe.
  */
 public final class Components {
-    private final BiConsumer<Object, @Nullable Object[]> copy;
+    private final Copy<RuntimeException> copy;
+
+    /**
+     * The call of the handle.
+     *
+     * @param <E> what it throws: a handle declares everything, but this one passes on only unchecked exceptions
+     */
+    private interface Copy<E extends Throwable> {
+        void accept(Object record, @Nullable Object[] values) throws E;
+    }
 
     /**
      * The conversion of one component.
@@ -29,13 +36,17 @@ public final class Components {
     public record Conversion(int component, int place, Function<@Nullable Object, @Nullable Object> function) {}
 
     /** Combines conversions, which are applied in the given order. The record must be {@linkplain RecordShape#isOpen open}. */
-    @SuppressWarnings("unchecked") // the handle has this type
+    @SuppressWarnings("unchecked") // see Copy
     public Components(RecordShape shape, List<Conversion> conversions) {
         var accessors = shape.accessors();
         var steps = conversions.stream()
                 .map(conversion -> step(accessors[conversion.component], conversion))
                 .toList();
-        copy = MethodHandleProxies.asInterfaceInstance(BiConsumer.class, sequence(steps));
+        var all = sequence(steps);
+        Copy<Throwable> call = (record, values) -> {
+            all.invokeExact(record, values);
+        };
+        copy = (Copy<RuntimeException>) (Copy<?>) call;
     }
 
     /**
