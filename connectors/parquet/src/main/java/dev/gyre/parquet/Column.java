@@ -75,6 +75,22 @@ record Column(
         return new Column(name, isOptional, shape, Optional.empty(), Optional.empty(), children);
     }
 
+    /**
+     * Refuses a dot in the path of a list, a map or an optional record, because the writer of the columns finds those by their paths.
+     * Staged rows could then never be finished.
+     *
+     * @param dotted the name of an enclosing column that has a dot, or an empty string
+     */
+    void requireWritable(String dotted) {
+        var culprit = name.contains(".") ? name : dotted;
+        if (!culprit.isEmpty() && shape != Shape.SINGLE && (isOptional || shape != Shape.STRUCT)) {
+            throw new IllegalArgumentException(
+                    "the column \"" + culprit + "\" cannot be written to Parquet, because it has a dot in its"
+                            + " name, and is or contains a list, a map or an optional record. Rename it");
+        }
+        children.forEach(child -> child.requireWritable(culprit));
+    }
+
     /** Returns the column of the elements of a list, or of the values of a map. */
     Column content() {
         return shape == Shape.MAP ? children.getFirst().children().getLast() : children.getFirst();

@@ -67,6 +67,7 @@ public final class Parquet<T> implements OutputFormat<T>, BinaryFormat<T> {
     /** Returns an encoder of rows, which the {@link #finisher} turns into columns. */
     @Override
     public Encoder<T> newEncoder() {
+        root.children().forEach(column -> column.requireWritable(""));
         return toRow.andThen(StagedRows.encoder(root))::apply;
     }
 

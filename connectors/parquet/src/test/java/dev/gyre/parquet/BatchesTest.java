@@ -1,6 +1,7 @@
 package dev.gyre.parquet;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.gyre.stream.Job;
@@ -62,9 +63,11 @@ class BatchesTest {
     record DottedLeaf(@JsonProperty("a.b") Optional<Long> number) {}
 
     @Test
-    void namesWithDots() throws IOException {
+    void dottedNameThatCannotBeFinishedIsRefusedBeforeARowIsStaged() throws IOException {
         finish(Parquet.of(DottedLeaf.class), new DottedLeaf(Optional.empty()));
-        finish(Parquet.of(DottedList.class), new DottedList(List.of(1L)));
+        assertThatIllegalArgumentException()
+                .isThrownBy(Parquet.of(DottedList.class)::newEncoder)
+                .withMessageContaining("\"a.b\"");
     }
 
     private static <T> void finish(Parquet<T> format, T row) throws IOException {

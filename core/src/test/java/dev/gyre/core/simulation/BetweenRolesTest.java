@@ -9,6 +9,7 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.NodeProblem;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Service;
+import dev.gyre.core.SimulationProblem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +66,7 @@ class BetweenRolesTest {
     /** Returns the kinds of outcomes of one call for each seed, which is made after two seconds. */
     private TreeSet<String> outcomes(FaultPlan plan) {
         var kinds = new TreeSet<String>();
-        simulation.faults(plan).sweep(1, 20, run -> {
+        simulation.faults(plan).allow(SimulationProblem.NEVER_SERVED).sweep(1, 20, run -> {
             var client = run.client();
             run.after(
                     SECOND.multipliedBy(2),
