@@ -198,6 +198,33 @@ public final class FileLineScanner implements AutoCloseable {
         return beginsAlike && read(new byte[1], 0, 1, cursor.offset() - 1) == 0;
     }
 
+    /**
+     * Reads the whole file, and returns the place that follows the last kilobyte before {@code earlier}. It is empty if that kilobyte
+     * does not end a line exactly once, or was all that had been read.
+     */
+    Optional<FileCursor> findTail(FileCursor earlier) {
+        if (!earlier.hasPrint() || earlier.offset() <= FINGERPRINT_BYTES) {
+            return Optional.empty();
+        }
+        boolean wasTerminated = earlier.begin() == earlier.offset();
+        FileCursor found = null;
+        while (findLine() || (!wasTerminated && findRest())) {
+            int from = (wasTerminated ? nextLineStart : lineEnd) - FINGERPRINT_BYTES;
+            boolean isTail = from >= 0 && (int) checksum(bytes, from, FINGERPRINT_BYTES) == (int) earlier.print();
+            consume();
+            if (isTail) {
+                if (found != null) {
+                    return Optional.empty();
+                }
+                found = cursor();
+            }
+        }
+        if (isChanged) {
+            throw new FoundFile.Moving();
+        }
+        return Optional.ofNullable(found);
+    }
+
     private int read(byte[] into, int from, int count, long offset) {
         int read = 0;
         while (read < count) {

@@ -7,6 +7,7 @@ import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -51,7 +52,7 @@ public final class FileLocator {
      *
      * @param file that file or its copy, or empty if neither is found
      * @param later the files with content that follow it
-     * @param continuation the file with the partition's name, if it has the same content and so takes that one's place
+     * @param continuation the file with the partition's name, if it has the same or edited content and so takes that one's place
      */
     record Successors(Optional<FoundFile> file, List<FoundFile> later, Optional<FoundFile> continuation) {}
 
@@ -233,15 +234,41 @@ public final class FileLocator {
     /**
      * Returns where to resume after the consumed part of a file has turned out to be edited.
      *
-     * @throws StorageException unless the program allows for that
+     * @throws StorageException if that place is not known, unless the program allows the file to be read again
      */
     FilePosition edited(FilePosition position, FoundFile file) {
+        var files = RotatedFiles.list(path, options.rotatedTo(), position);
+        var moved = FoundFile.at(file.path())
+                .filter(now -> file.stat().mayBe(now.stat()))
+                .flatMap(now -> afterEdit(position, now, files));
+        if (moved.isPresent()) {
+            warnEdited(position, moved.get());
+            return position.withCursor(moved.get());
+        }
         if (!options.skipsLostLines()) {
             throw replaced(position, file);
         }
         warnLost("the part that was read up to offset " + position.offset()
                 + " has been edited, so the file is read again");
         return position.afterLostFile();
+    }
+
+    /**
+     * Returns where the unread lines of a log begin, if {@code file} is an edited form of the position's. That is so if it still has
+     * the lines that were read last. Other files than logs may be exported anew with the same end, and are no continuation then.
+     */
+    private Optional<FileCursor> afterEdit(FilePosition position, FoundFile file, RotatedFiles files) {
+        if (!isLog(files)) {
+            return Optional.empty();
+        }
+        try (var lines = file.open(options.charset(), true)) {
+            return lines.findTail(position.cursor());
+        }
+    }
+
+    private boolean isLog(RotatedFiles files) {
+        return files.hasRotatedFiles()
+                || (options.isSingleFile() && options.following().isPresent());
     }
 
     /**
@@ -528,9 +555,16 @@ public final class FileLocator {
             }
             return new Passed(position.withUnread(false), later);
         }
-        boolean isLog = files.hasRotatedFiles()
-                || (options.isSingleFile() && options.following().isPresent());
-        if (isLog && files.isTruncated()) {
+        var moved = later.stream().findFirst().flatMap(next -> afterEdit(position, next, files));
+        if (moved.isPresent()) {
+            var edited = later.getFirst();
+            warnEdited(position, moved.get());
+            return open(edited, position.withCursor(moved.get()), files.isCurrent(edited))
+                    .orElseThrow(FoundFile.Moving::new);
+        }
+        if (isLog(files)
+                && files.isTruncated()
+                && (options.skipsLostLines() || hasShrunk(files.current().orElseThrow(), position))) {
             warnTruncated();
         } else if (options.skipsLostLines()) {
             warnLost("the file that was read up to offset " + position.offset()
@@ -539,6 +573,14 @@ public final class FileLocator {
             throw replaced(position, files.current().orElseGet(later::getFirst));
         }
         return new Passed(position.afterLostFile(), later);
+    }
+
+    /**
+     * Returns whether a log shows that it has been shorter than the position. One that has grown beyond it again may as well have been
+     * edited, unless it begins with the hole that is left by a writer which does not append.
+     */
+    private static boolean hasShrunk(FoundFile log, FilePosition position) {
+        return log.stat().size() < position.offset() || Arrays.equals(log.head(Integer.BYTES), new byte[Integer.BYTES]);
     }
 
     /** Checks that no file is missing between one that was deleted after it had been read, and {@code later}. */
@@ -569,6 +611,12 @@ public final class FileLocator {
         }
         var later = file.isPresent() ? after(file.get(), files) : writtenSince(files);
         if (file.isEmpty() && !later.isEmpty() && !position.cursor().isAtStart()) {
+            // An editor saves a file by renaming a new one over it.
+            if (!position.isRotated()
+                    && files.isCurrent(later.getFirst())
+                    && afterEdit(position, later.getFirst(), files).isPresent()) {
+                return new Successors(Optional.empty(), List.of(), files.current());
+            }
             if (position.trail().isAwaiting() || files.countUnreadable() > 1) {
                 checkSuccessor(files, later);
             } else if (files.countUnreadable() == 0) { // otherwise that is its compressed copy
@@ -634,8 +682,15 @@ public final class FileLocator {
                 OperatorProblem.INPUT_FILE_TRUNCATED,
                 path + " has been truncated (count: " + truncations + "), as copytruncate does, so"
                         + " lines written between the copy and the truncation may be lost. Rotate by renaming instead."
-                        + " An edit of its first lines looks the same: if you continue after one, the whole file is"
-                        + " read again, so undo it instead");
+                        + " If you continue, the file is read from its beginning");
+    }
+
+    private void warnEdited(FilePosition position, FileCursor moved) {
+        warnOfLoss(
+                OperatorProblem.INPUT_FILE_REPLACED,
+                path + " has been edited in the part that was read, up to offset " + position.offset()
+                        + ", and the results do not include that edit. Undo it. If you continue, reading resumes after"
+                        + " the last line that was read, at offset " + moved.offset());
     }
 
     /** Reports that the file of a position is gone, although it is known to have had more. */

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,6 +103,7 @@ public final class FolderParts implements PartStore {
     /** A file that this writer has created. */
     private final class HiddenFile implements Part {
         final String subfolder;
+        final CRC32C checksum = new CRC32C();
         String name;
 
         /** The final path, or null until a snapshot covers the file. */
@@ -140,6 +142,7 @@ public final class FolderParts implements PartStore {
         @Override
         public void append(byte[] bytes, int offset, int count) throws IOException {
             disk.write(channel(), ByteBuffer.wrap(bytes, offset, count));
+            checksum.update(bytes, offset, count);
             length += count;
         }
 
@@ -332,7 +335,7 @@ public final class FolderParts implements PartStore {
     }
 
     private PreparedPart prepared(HiddenFile part, long length) {
-        return new PreparedPart(folder, part.name, Objects.requireNonNull(part.target), length);
+        return new PreparedPart(folder, part.name, Objects.requireNonNull(part.target), length, part.checksum.getValue());
     }
 
     @Override

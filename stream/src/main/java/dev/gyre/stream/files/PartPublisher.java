@@ -2,6 +2,7 @@ package dev.gyre.stream.files;
 
 import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.PermanentFailure;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -13,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 import org.slf4j.Logger;
 
 /**
@@ -30,7 +33,8 @@ import org.slf4j.Logger;
  *
  * <p>The renamed original is kept until a later snapshot is committed, and is then replaced by a {@linkplain PublicationMarks mark}. A
  * writer marks a file of its own before it publishes it. The folder therefore has a trace of each file that a snapshot lists with
- * its length, and a folder without one has lost it.
+ * its length, and a folder without one has lost it. If the marks have been deleted, the published file itself is the trace, for as long
+ * as no consumer has removed it.
  */
 final class PartPublisher {
     private static final Logger log = SafeLogger.of(PartPublisher.class);
@@ -71,11 +75,15 @@ final class PartPublisher {
     void requireFiles(String sink, List<PreparedPart> parts) {
         for (var part : parts) {
             // A listing can miss both the old and the new name of a mark that is being replaced, so it is repeated.
-            if (part.length() != PreparedPart.WHOLE && !hasTrace(sink, part) && !hasTrace(sink, part)) {
+            if (part.length() != PreparedPart.WHOLE
+                    && !hasTrace(sink, part)
+                    && !hasTrace(sink, part)
+                    && !isPublishedIn(folder, part)
+                    && !isPublishedIn(part.folder(), part)) {
                 throw new PermanentFailure(
                         sink,
-                        "has lost " + part.length() + " bytes of output: the file " + part.name()
-                                + " of its snapshot is not in "
+                        "has lost " + part.length() + " bytes of output, or the record that they were published as "
+                                + part.target() + ": the file " + part.name() + " of its snapshot is not in "
                                 + (part.folder().equals(folder) ? folder : part.folder() + ", nor in " + folder)
                                 + ". Mount that folder again, or copy its hidden files. If the job has run since this"
                                 + " snapshot, or from an older one, resume the last snapshot of that run. To continue"
@@ -83,6 +91,20 @@ final class PartPublisher {
                                 + ", or give the sink a new name and call flow.dropState(\"" + sink + "\")");
             }
         }
+    }
+
+    /** Returns whether the final name has the bytes that the snapshot covers. Another run may have written others under it. */
+    private static boolean isPublishedIn(Path where, PreparedPart part) {
+        var target = where.resolve(part.target());
+        return part.checksum() != RunningChecksum.UNKNOWN
+                && SinkFileSystem.on(target, "read", () -> {
+                    try (var in = new CheckedInputStream(new BufferedInputStream(Files.newInputStream(target)), new CRC32C())) {
+                        return in.skip(part.length()) == part.length()
+                                && in.getChecksum().getValue() == part.checksum();
+                    } catch (NoSuchFileException e) {
+                        return false;
+                    }
+                });
     }
 
     private boolean hasTrace(String sink, PreparedPart part) {
@@ -269,7 +291,7 @@ final class PartPublisher {
             }
             copy(left.get(), part.length(), folder.resolve(name));
             log.info("{} was left unpublished, and appears as {}", left.get(), target);
-            return Optional.of(new PreparedPart(folder, name, part.target(), Files.size(folder.resolve(name))));
+            return Optional.of(new PreparedPart(folder, name, part.target(), Files.size(folder.resolve(name)), part.checksum()));
         });
     }
 

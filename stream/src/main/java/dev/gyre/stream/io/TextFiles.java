@@ -269,8 +269,9 @@ public final class TextFiles implements Source<String> {
     /**
      * Returns a source that continues with a warning if the file that it was reading has been replaced and cannot be
      * found, as when old logs are deleted while the job is stopped. It reads the rotated files that are newer, and then
-     * the new file from its beginning. An edited file is therefore read again. It also continues after a truncation,
-     * as by {@code copytruncate}, and after a file was deleted with unread lines. By default the job stops instead.
+     * the new file from its beginning. An edited file is therefore read again, except for a log that still has the last
+     * kilobyte that was read, which continues after that. The source also continues after a truncation, as by
+     * {@code copytruncate}, and after a file was deleted with unread lines. By default the job stops instead.
      */
     public TextFiles skippingLostLines() {
         return new TextFiles(options.withSkipsLostLines());

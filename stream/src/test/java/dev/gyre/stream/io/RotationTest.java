@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
@@ -322,6 +323,98 @@ class RotationTest {
     void truncatedLogThatHasOutgrownThePositionIsReadFromItsBeginning() throws IOException {
         Files.writeString(log, "\0".repeat(5_000) + "after a hole\n");
         assertThat(run.read()).containsExactly("after a hole");
+        assertThat(run.warnings).singleElement().returns(OperatorProblem.INPUT_FILE_TRUNCATED.id(), Problem::code);
+    }
+
+    /** Appends numbered lines that are several times as long as a fingerprint, and reads them. */
+    private void readManyLines() throws IOException {
+        for (int i = 0; i < 500; i++) {
+            append(log, "line " + i + "\n");
+        }
+        assertThat(run.read()).hasSize(500);
+    }
+
+    /** Replaces the line {@code old} and appends another, in the log itself or in a new file that is renamed over it. */
+    private void edit(String old, String replacement, boolean isRenamed) throws IOException {
+        var text = Files.readString(log).replace(old + "\n", replacement.isEmpty() ? "" : replacement + "\n");
+        var saved = Files.writeString(isRenamed ? log.resolveSibling(".saved") : log, text + "new\n");
+        touch(saved, 1);
+        Files.move(saved, log, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"one, ONE", "one, a longer line", "one, ''", "line 250, LINE 250", "line 250, ''"})
+    void editedLogContinuesAfterTheLastLineThatWasRead(String old, String replacement) throws IOException {
+        for (int variant = 0; variant < 8; variant++) {
+            boolean isRenamed = (variant & 1) != 0;
+            boolean isRestarted = (variant & 2) != 0;
+            boolean skips = (variant & 4) != 0;
+            run.close();
+            Files.writeString(log, "one\n");
+            var source = TextFiles.file(log).following(SECOND).rotationWait(Duration.ZERO);
+            run = new PartitionRun(skips ? source.skippingLostLines() : source, "app.log");
+            run.read();
+            readManyLines();
+
+            edit(old, replacement, isRenamed);
+
+            assertThat(isRestarted ? restartAndRead() : run.read())
+                    .as("variant %d", variant)
+                    .containsExactly("new");
+            assertThat(run.warnings)
+                    .extracting(Problem::code)
+                    .containsExactly(
+                            (skips ? OperatorProblem.LOST_LINES_SKIPPED : OperatorProblem.INPUT_FILE_REPLACED).id());
+            run.warnings.clear();
+            append(log, "later\n");
+            assertThat(restartAndRead()).containsExactly("later");
+            assertThat(run.warnings).isEmpty();
+        }
+    }
+
+    private List<String> restartAndRead() {
+        run.close();
+        return run.read();
+    }
+
+    @Test
+    void editedLogThatHasBeenRotatedSinceContinuesAfterTheLastLineThatWasRead() throws IOException {
+        readManyLines();
+        run.close();
+        edit("one", "", false);
+        rotate("app.log.1.gz", "next\n");
+        run.source = TextFiles.file(log).following(SECOND).rotationWait(Duration.ZERO);
+
+        assertThat(run.read()).containsExactly("new", "next");
+        assertThat(run.warnings).singleElement().returns(OperatorProblem.INPUT_FILE_REPLACED.id(), Problem::code);
+    }
+
+    @Test
+    void editedLogContinuesAfterALineThatWasReadWithoutItsTerminator() throws IOException {
+        readManyLines();
+        run.close();
+        run.source = TextFiles.file(log).following(SECOND).lastLineAfter(Duration.ZERO);
+        append(log, "open");
+        assertThat(run.read()).containsExactly("open");
+        append(log, "\n");
+        edit("one", "", false);
+
+        assertThat(run.read()).containsExactly("new");
+    }
+
+    @Test
+    void logThatMayHaveBeenEditedOrTruncatedIsRefused() throws IOException {
+        edit("one", "ONE", false);
+        assertThatThrownBy(run::read).hasMessageContainingAll("[input-file-replaced]", "skippingLostLines");
+    }
+
+    @Test
+    void truncatedLogThatRepeatsItsLinesIsNotTakenForAnEditedOne() throws IOException {
+        append(log, "beat\n".repeat(500));
+        assertThat(run.read()).hasSize(500);
+        Files.writeString(log, "beat\n".repeat(300));
+
+        assertThat(run.read()).hasSize(300);
         assertThat(run.warnings).singleElement().returns(OperatorProblem.INPUT_FILE_TRUNCATED.id(), Problem::code);
     }
 

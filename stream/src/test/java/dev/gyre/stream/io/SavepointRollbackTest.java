@@ -1,6 +1,7 @@
 package dev.gyre.stream.io;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.JobSettings;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,13 +133,44 @@ class SavepointRollbackTest {
         assertThat(published()).containsExactlyInAnyOrder("saved", "before", "after");
     }
 
-    private void leaveUnpublishedRecordAfterSavepoint(Format format) throws Exception {
+    @Test
+    void publishedFileTakesThePlaceOfItsDeletedMark() throws Exception {
+        saveAndDeleteMarks();
+
+        readAndSuspend("later", Format.DIRECT, "saved", "more");
+
+        assertThat(published()).containsExactlyInAnyOrder("saved", "more");
+    }
+
+    @Test
+    void fileOfAnotherRunWithTheSameNameAndLengthDoesNotTakeThePlaceOfAMark() throws Exception {
+        saveAndDeleteMarks();
+        Files.writeString(files("part-*").getFirst(), "other" + PADDING + "\n");
+
+        assertThatThrownBy(() -> readAndSuspend("later", Format.DIRECT, "saved", "more"))
+                .hasMessageContaining("has lost 70006 bytes");
+    }
+
+    private void saveAndDeleteMarks() throws Exception {
+        save(Format.DIRECT);
+        var marks = files(".part-*.published*");
+        assertThat(marks).isNotEmpty();
+        for (var mark : marks) {
+            Files.delete(mark);
+        }
+    }
+
+    private void save(Format format) throws Exception {
         var input = new Input("saved");
         try (var first = start("first", format, input)) {
             input.awaitReadBy(first);
             assertDone(first.savepoint(savepoint()));
             assertDone(first.suspend());
         }
+    }
+
+    private void leaveUnpublishedRecordAfterSavepoint(Format format) throws Exception {
+        save(format);
         var more = new Input("saved", "unpublished");
         try (var later = start("later", format, more)) {
             more.awaitReadBy(later);
