@@ -49,11 +49,16 @@ public final class RpcError extends RuntimeException {
     }
 
     private RpcError(ErrorCode code, String text, String problemCode, boolean isDefinite) {
-        super(text.isEmpty() ? code.toString() : code + ": " + text, null, false, true);
+        super(messageOf(code, new Problem(problemCode, text)), null, false, true);
         this.code = code;
         this.text = text;
         this.problemCode = problemCode;
         this.isDefinite = isDefinite;
+    }
+
+    private static String messageOf(ErrorCode code, Problem cause) {
+        var explanation = cause.code().equals(Problem.UNCLASSIFIED) ? cause.text() : cause.toString();
+        return explanation.isEmpty() ? code.toString() : code + ": " + explanation;
     }
 
     /**
@@ -87,7 +92,7 @@ public final class RpcError extends RuntimeException {
         return code;
     }
 
-    /** Returns the explanation, which may be empty. Unlike {@link #getMessage}, it does not include the code. */
+    /** Returns the explanation, which may be empty. Unlike {@link #getMessage}, it includes neither the error code nor that of the {@linkplain #problem problem}. */
     public String text() {
         return text;
     }

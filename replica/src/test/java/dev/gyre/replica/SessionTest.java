@@ -149,8 +149,9 @@ class SessionTest {
             var next = script.client(Registry.SPEC);
 
             script.get(() -> Promise.all(List.of(next.submit(new Registry.Claim("a")))), outcomes -> {
-                var problem = Script.definiteError(outcomes.getFirst()).problem();
-                assertThat(problem.code()).isEqualTo(RaftProblem.SESSIONS_FULL.id());
+                var error = Script.definiteError(outcomes.getFirst());
+                assertThat(error.problem().code()).isEqualTo(RaftProblem.SESSIONS_FULL.id());
+                assertThat(error).hasMessageEndingWith("[sessions-full]");
             });
             script.get(
                     () -> script.operator(Wire.MAIN).problems("n1"),
@@ -161,6 +162,33 @@ class SessionTest {
             script.expect(
                     () -> raw.call("n0", new Wire.Close(Wire.MAIN, firstSession(script)), TIMEOUT), new Wire.Done());
             script.expect(() -> next.submit(new Registry.Claim("a")), NONE);
+        });
+    }
+
+    @Test
+    @Slow
+    void groupInThePreviousFormatRefusesASessionInsteadOfEvictingAHolder() {
+        Script.run(Registry.SPEC, script -> {
+            script.inject(new Fault.Crash("n2")); // the format is raised only when all members have answered
+            var holder = script.client(Registry.SPEC);
+            script.expect(() -> holder.submit(new Registry.Claim("a")), NONE);
+            openSessions(script, 9_990);
+
+            var raw = script.rawClient();
+            script.get(
+                    () -> Promise.all(Stream.generate(() -> raw.call("n0", new Wire.Open(Wire.MAIN), TIMEOUT))
+                            .limit(20)
+                            .toList()),
+                    outcomes -> assertThat(outcomes)
+                            .filteredOn(outcome -> !(outcome instanceof Outcome.Ok))
+                            .hasSize(11)
+                            .allMatch(outcome ->
+                                    Script.definiteError(outcome).problem().is(RaftProblem.SESSIONS_FULL)));
+            script.expect(() -> holder.query(new Registry.Get("a")), Optional.of("claimed"));
+
+            script.expect(
+                    () -> raw.call("n0", new Wire.Close(Wire.MAIN, firstSession(script)), TIMEOUT), new Wire.Done());
+            openSessions(script, 1);
         });
     }
 

@@ -13,6 +13,7 @@ import dev.gyre.raft.engine.Engine;
 import dev.gyre.raft.group.Promises;
 import dev.gyre.replica.state.Entry;
 import dev.gyre.replica.state.EntryFormat;
+import dev.gyre.replica.state.Summary;
 import dev.gyre.replica.wire.Answer;
 import dev.gyre.replica.wire.Format;
 import dev.gyre.replica.wire.Wire;
@@ -58,6 +59,9 @@ final class Leader {
     private Promise<String> activation = Promises.ok("");
     private long lastHashNanos;
     private long lastHashIndex = -1;
+
+    /** The number of sessions that have been proposed, and are not in the state yet. */
+    private int opening;
 
     Leader(
             NodeContext<?, Runnable> node,
@@ -138,7 +142,14 @@ final class Leader {
     Promise<Wire> open(Wire.Open request) {
         var summary = applier.summary();
         boolean evicts = summary.uses(Format.GUARANTEED_SESSIONS) && !summary.observesSessions();
-        return propose(new Entry.Open(request.owner(), evicts));
+        // In an earlier format, every entry that finds no room evicts a session, so such an entry must not be proposed.
+        if (!summary.uses(Format.GUARANTEED_SESSIONS) && summary.observesSessions() && summary.freeSessions() <= opening) {
+            return Promises.unavailable(Summary.SESSIONS_FULL);
+        }
+        var answer = propose(new Entry.Open(request.owner(), evicts));
+        opening++;
+        answer.whenDone(outcome -> opening--);
+        return answer;
     }
 
     Promise<Wire> close(Wire.Close request) {

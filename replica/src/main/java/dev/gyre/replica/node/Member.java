@@ -483,7 +483,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
         problems.addAll(engine.problems());
         problems.addAll(hashes.problems());
         leadership.problem().ifPresent(problems::add);
-        if (summary.areSessionsFull()) {
+        if (summary.freeSessions() <= 0) {
             problems.add(
                     RaftProblem.SESSIONS_FULL.problem(
                             "the group has " + summary.sessions()

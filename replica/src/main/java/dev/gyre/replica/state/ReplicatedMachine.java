@@ -337,9 +337,7 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
             }
         }
         if (!ledger.open(session) || !ledger.claim(session, owner)) {
-            return unavailable(RaftProblem.SESSIONS_FULL.problem("there is no room for another session (the limit is "
-                    + Ledger.MAX_SESSIONS + "): close clients that are no longer needed, and share one client among"
-                    + " the threads of a process. The session of an abandoned client ends after the session timeout"));
+            return unavailable(Summary.SESSIONS_FULL);
         }
         if (!evicts) {
             ledger.pin(session);

@@ -1,5 +1,7 @@
 package dev.gyre.replica.state;
 
+import dev.gyre.core.Problem;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.replica.wire.Format;
 import java.util.Optional;
 
@@ -37,13 +39,18 @@ public record Summary(
         int timers,
         long eventBytes,
         Optional<Failure> failure) {
+    /** The reason for refusing a new session. */
+    public static final Problem SESSIONS_FULL = RaftProblem.SESSIONS_FULL.problem("there is no room for another session (the limit is "
+                    + Ledger.MAX_SESSIONS + "): close clients that are no longer needed, and share one client among"
+                    + " the threads of a process. The session of an abandoned client ends after the session timeout");
+
     /** Returns whether the group has switched to a {@link Format}, or to a later one. */
     public boolean uses(int wanted) {
         return format >= wanted;
     }
 
-    /** Returns whether the next session will evict another, or be refused. */
-    public boolean areSessionsFull() {
-        return sessions >= Ledger.MAX_SESSIONS;
+    /** Returns how many sessions can be opened before the next one evicts another, or is refused. */
+    public int freeSessions() {
+        return Ledger.MAX_SESSIONS - sessions;
     }
 }
