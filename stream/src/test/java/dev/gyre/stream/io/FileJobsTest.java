@@ -148,6 +148,20 @@ class FileJobsTest {
         assertThat(run(log.skippingLostLines())).containsExactly("two", "three");
     }
 
+    @Test
+    void editedLogStopsTheJobAndThenContinuesWithoutRepeatingLines() throws Exception {
+        var log = TextFiles.file(input.resolve("a.log")).rotationWait(Duration.ZERO);
+        var rest = "x".repeat(2_000) + "\nlast\n";
+        exportOn(1, "a.log.1", "before the job\n");
+        export("a.log", "secret\n" + rest);
+        assertThat(run(log)).hasSize(3);
+        Files.writeString(input.resolve("a.log"), rest + "new\n");
+
+        assertStopsTwice(log, OperatorProblem.INPUT_FILE_REPLACED, "a.log", "edited");
+        assertThat(run(log.skippingLostLines())).containsExactly("new");
+        assertThat(run(log)).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void inputInSubfoldersStopsTheJobButLeftoversDoNot(boolean isComplete) throws Exception {

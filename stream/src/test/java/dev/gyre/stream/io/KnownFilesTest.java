@@ -3,6 +3,7 @@ package dev.gyre.stream.io;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
@@ -134,17 +135,16 @@ class KnownFilesTest {
                     .as("reading does not wait for the check")
                     .containsExactly("new");
 
-            assertThatThrownBy(() -> {
-                        for (int i = 0; i < 4; i++) {
-                            read(partition);
-                        }
-                    })
-                    .hasMessageContaining("now has different content");
+            assertEditStopsTheJob(partition, isSingleFile, () -> {
+                for (int i = 0; i < 4; i++) {
+                    read(partition);
+                }
+            });
         }
     }
 
     @Test
-    void editOfALargeFollowedFileIsRefusedBeforeItsSuccessorIsRead() throws IOException {
+    void editOfALargeFollowedFileIsFoundAlthoughItHasASuccessor() throws IOException {
         append(("0".repeat(9_999) + "\n").repeat(500));
         var log = TextFiles.file(file).following(SECOND).rotationWait(Duration.ZERO);
         try (var partition = log.open("a.log", position)) {
@@ -155,7 +155,19 @@ class KnownFilesTest {
             Files.move(file, folder.resolve("a.log.1"));
             append("new\n");
 
-            assertThatThrownBy(() -> read(partition)).hasMessageContaining("now has different content");
+            assertEditStopsTheJob(partition, true, () -> assertThat(read(partition)).containsExactly("new"));
+        }
+    }
+
+    /** Asserts that a log, which can continue after an edit, has a finding, and that any other file fails. */
+    private static void assertEditStopsTheJob(Source.Partition<String> partition, boolean isLog, Runnable reading) {
+        if (isLog) {
+            reading.run();
+            assertThat(partition.partitionFindings())
+                    .singleElement()
+                    .matches(finding -> finding.is(OperatorProblem.INPUT_FILE_REPLACED));
+        } else {
+            assertThatThrownBy(reading::run).hasMessageContaining("now has different content");
         }
     }
 
@@ -201,7 +213,7 @@ class KnownFilesTest {
 
             replace(export("900") + "new\nmore\n", isRenamed);
 
-            assertThatThrownBy(() -> read(partition)).hasMessageContaining("different content");
+            assertEditStopsTheJob(partition, isSingle, () -> assertThat(read(partition)).containsExactly("more"));
         }
     }
 
