@@ -143,7 +143,9 @@ final class Leader {
         var summary = applier.summary();
         boolean evicts = summary.uses(Format.GUARANTEED_SESSIONS) && !summary.observesSessions();
         // In an earlier format, every entry that finds no room evicts a session, so such an entry must not be proposed.
-        if (!summary.uses(Format.GUARANTEED_SESSIONS) && summary.observesSessions() && summary.freeSessions() <= opening) {
+        if (!summary.uses(Format.GUARANTEED_SESSIONS)
+                && summary.observesSessions()
+                && summary.freeSessions() <= opening) {
             return Promises.unavailable(Summary.SESSIONS_FULL);
         }
         var answer = propose(new Entry.Open(request.owner(), evicts));

@@ -40,7 +40,8 @@ public record Summary(
         long eventBytes,
         Optional<Failure> failure) {
     /** The reason for refusing a new session. */
-    public static final Problem SESSIONS_FULL = RaftProblem.SESSIONS_FULL.problem("there is no room for another session (the limit is "
+    public static final Problem SESSIONS_FULL =
+            RaftProblem.SESSIONS_FULL.problem("there is no room for another session (the limit is "
                     + Ledger.MAX_SESSIONS + "): close clients that are no longer needed, and share one client among"
                     + " the threads of a process. The session of an abandoned client ends after the session timeout");
 

@@ -335,7 +335,8 @@ public final class FolderParts implements PartStore {
     }
 
     private PreparedPart prepared(HiddenFile part, long length) {
-        return new PreparedPart(folder, part.name, Objects.requireNonNull(part.target), length, part.checksum.getValue());
+        return new PreparedPart(
+                folder, part.name, Objects.requireNonNull(part.target), length, part.checksum.getValue());
     }
 
     @Override

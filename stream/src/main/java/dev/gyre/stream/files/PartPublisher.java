@@ -98,7 +98,8 @@ final class PartPublisher {
         var target = where.resolve(part.target());
         return part.checksum() != RunningChecksum.UNKNOWN
                 && SinkFileSystem.on(target, "read", () -> {
-                    try (var in = new CheckedInputStream(new BufferedInputStream(Files.newInputStream(target)), new CRC32C())) {
+                    try (var in = new CheckedInputStream(
+                            new BufferedInputStream(Files.newInputStream(target)), new CRC32C())) {
                         return in.skip(part.length()) == part.length()
                                 && in.getChecksum().getValue() == part.checksum();
                     } catch (NoSuchFileException e) {
@@ -291,7 +292,8 @@ final class PartPublisher {
             }
             copy(left.get(), part.length(), folder.resolve(name));
             log.info("{} was left unpublished, and appears as {}", left.get(), target);
-            return Optional.of(new PreparedPart(folder, name, part.target(), Files.size(folder.resolve(name)), part.checksum()));
+            return Optional.of(
+                    new PreparedPart(folder, name, part.target(), Files.size(folder.resolve(name)), part.checksum()));
         });
     }
 

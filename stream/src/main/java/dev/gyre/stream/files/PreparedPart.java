@@ -41,11 +41,20 @@ record PreparedPart(Path folder, String name, String target, long length, long c
                             && names.isPending(name)
                             && fields.get(2) instanceof String target
                             && fields.get(3) instanceof Long length ->
-                        new PreparedPart(Path.of(folder), name, target, length, fields.size() == 5 ? (Long) fields.getLast() : RunningChecksum.UNKNOWN);
+                        new PreparedPart(
+                                Path.of(folder),
+                                name,
+                                target,
+                                length,
+                                fields.size() == 5 ? (Long) fields.getLast() : RunningChecksum.UNKNOWN);
                     default ->
                         PreparedFile.parse(element, names.prefix())
                                 .map(file -> new PreparedPart(
-                                        current, file.name(), names.part(file.snapshot(), file.worker()), WHOLE, RunningChecksum.UNKNOWN))
+                                        current,
+                                        file.name(),
+                                        names.part(file.snapshot(), file.worker()),
+                                        WHOLE,
+                                        RunningChecksum.UNKNOWN))
                                 .orElseThrow(() -> foreign(committable, names));
                 })
                 .toList();

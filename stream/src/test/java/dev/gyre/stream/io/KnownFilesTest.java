@@ -155,7 +155,8 @@ class KnownFilesTest {
             Files.move(file, folder.resolve("a.log.1"));
             append("new\n");
 
-            assertEditStopsTheJob(partition, true, () -> assertThat(read(partition)).containsExactly("new"));
+            assertEditStopsTheJob(
+                    partition, true, () -> assertThat(read(partition)).containsExactly("new"));
         }
     }
 
@@ -213,7 +214,8 @@ class KnownFilesTest {
 
             replace(export("900") + "new\nmore\n", isRenamed);
 
-            assertEditStopsTheJob(partition, isSingle, () -> assertThat(read(partition)).containsExactly("more"));
+            assertEditStopsTheJob(
+                    partition, isSingle, () -> assertThat(read(partition)).containsExactly("more"));
         }
     }
 
