@@ -2,12 +2,14 @@ package dev.gyre.raft;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.core.Event;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Service;
+import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.SimulatedRole;
 import dev.gyre.core.simulation.Simulation;
@@ -143,7 +145,10 @@ class SnapshotComparisonTest {
 
     private SweepSummary sweep(Kind kind) {
         var summaries = new ArrayList<SweepSummary>();
-        simulation(kind).onSummary(summaries::add).sweep(1, SEEDS, SnapshotComparisonTest::play);
+        simulation(kind)
+                .allow(SimulationProblem.SNAPSHOTS_DIFFER)
+                .onSummary(summaries::add)
+                .sweep(1, SEEDS, SnapshotComparisonTest::play);
         return summaries.getFirst();
     }
 
@@ -167,7 +172,9 @@ class SnapshotComparisonTest {
     @ParameterizedTest
     @EnumSource(names = {"STAMPS_NODE", "STAMPS_TIME"})
     @EveryCommit
-    void stampedSnapshotsPassAndAreSaidToDiffer(Kind kind) {
+    void stampedSnapshotsFailUnlessTheyAreAllowedToDiffer(Kind kind) {
+        assertThatThrownBy(() -> simulation(kind).sweep(1, SEEDS, SnapshotComparisonTest::play))
+                .hasMessageContaining("allow(SimulationProblem.SNAPSHOTS_DIFFER)");
         assertThat(findings(kind, "snapshots-differ")).anyMatch(text -> text.contains("harmless if"));
     }
 

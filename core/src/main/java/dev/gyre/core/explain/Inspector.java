@@ -70,7 +70,7 @@ public interface Inspector {
      */
     default void releaseAfterRun(Runnable release) {}
 
-    /** Reports a finding that fails the run only if the test forbids it. Those of one code count as one. */
+    /** Reports a finding. Unless it is a difference of snapshots, it fails the run only if the test forbids it. Those of one code count as one. */
     default void found(Problem problem) {}
 
     /**

@@ -38,7 +38,11 @@ final class NodeFindings {
 
     /** Adds the finding of a component. Its text may have data, so those of one code count as one. */
     void found(Problem problem) {
-        add(problem, problem.code().equals(Problem.UNCLASSIFIED) ? problem.text() : "", false, null);
+        add(
+                problem,
+                problem.code().equals(Problem.UNCLASSIFIED) ? problem.text() : "",
+                problem.is(SimulationProblem.SNAPSHOTS_DIFFER),
+                null);
     }
 
     void received(Letter letter, int incarnation) {

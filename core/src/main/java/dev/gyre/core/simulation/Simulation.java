@@ -249,7 +249,7 @@ public final class Simulation<M, S> {
     }
 
     /**
-     * Makes findings fail the test that would otherwise only be reported, such as {@link SimulationProblem#SNAPSHOTS_DIFFER}
+     * Makes findings fail the test that would otherwise only be reported, such as {@link SimulationProblem#REPLICAS_NOT_COMPARED}
      * or {@link dev.gyre.core.ServiceProblem#DIRECT_IO}. Those about the code of a service fail a sweep at its end.
      *
      * @since 0.5.0

@@ -135,7 +135,7 @@ final class SimulateCommand extends Subcommand {
             split = ",",
             description =
                     "The codes of findings that make a run invalid, although they are usually only reported, such as"
-                            + " snapshots-differ or direct-io.")
+                            + " replicas-not-compared or direct-io.")
     private List<String> forbiddenCodes = new ArrayList<>();
 
     SimulateCommand(Console console, Path store, List<String> nodeArguments) {

@@ -1,6 +1,5 @@
 package dev.gyre.templates.rwregister;
 
-import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.junit.SimulationTest;
 import dev.gyre.workloads.Workload;
@@ -13,7 +12,6 @@ class TxnNodeTest {
         simulation
                 .running(TxnNode.Msg.class, TxnNode::new)
                 .nemesis("all")
-                .forbid(SimulationProblem.SNAPSHOTS_DIFFER)
                 .chaos(Duration.ofSeconds(10))
                 .test(Workload.named("txn-rw-register"));
     }

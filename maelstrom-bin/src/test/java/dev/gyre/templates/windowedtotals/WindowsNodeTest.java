@@ -1,6 +1,5 @@
 package dev.gyre.templates.windowedtotals;
 
-import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.junit.SimulationTest;
 import dev.gyre.workloads.Workload;
@@ -13,7 +12,6 @@ class WindowsNodeTest {
         simulation
                 .running(WindowsNode.Msg.class, WindowsNode::new)
                 .nemesis("all")
-                .forbid(SimulationProblem.SNAPSHOTS_DIFFER)
                 .chaos(Duration.ofSeconds(10))
                 .test(Workload.named("windowed-totals"));
     }

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 /**
  * Compares the snapshots that the replicas of one simulated run give after the same entry.
  *
- * <p>A difference is reported, and does not fail the run, because bytes cannot prove a mistake. A service that stamps its
+ * <p>A difference fails the run unless the test allows it, although bytes cannot prove a mistake. A service that stamps its
  * snapshots with the time gives the same bytes as one whose state wrongly depends on the time, and a statistic that a restore
  * resets on purpose looks like a forgotten field. The report therefore says what tells the cases apart: whether the replicas
  * agreed earlier, whether one has been restored since, and which bytes differ.
@@ -70,9 +70,7 @@ final class SnapshotComparison {
         inspector.found(SimulationProblem.SNAPSHOTS_DIFFER.problem("the snapshots of the group \"" + group.name
                 + "\" differ after entry " + index + ", from byte " + offset + " on: " + describe(first, offset)
                 + ", and "
-                + describe(sample, offset) + ". " + advice(history.hasAgreed, isRestored, sample.isLate)
-                + ". Later snapshots of this run were not compared. This fails a test only with Simulation.forbid,"
-                + " which suits a service whose equal states always give equal snapshots"));
+                + describe(sample, offset) + ". " + advice(history.hasAgreed, isRestored, sample.isLate)));
     }
 
     private static String advice(boolean hasAgreed, boolean isRestored, boolean isLate) {
