@@ -187,10 +187,16 @@ final class ClusterRun {
 
     private LoadDriver.Result measureLoad(Row row, Supplier<LoadDriver.Result> load) throws IOException {
         double diskBytesBefore = servers.diskBytes();
+        long kernelCpuBefore = UnchargedTime.kernelThreadNanos();
+        long stolenBefore = UnchargedTime.stolenNanos();
         var cpu = new OwnAndForeignCpuMeter();
         long serverCpuBefore = servers.cpuNanos();
         var result = load.get();
         double serverNanos = (double) (servers.cpuNanos() - serverCpuBefore);
+        double clientNanos = cpu.ownProcessors() * result.nanos();
+        double foreignNanos = cpu.processors() * result.nanos();
+        double kernelNanos =
+                (double) Math.max(0, UnchargedTime.kernelThreadNanos() - kernelCpuBefore); // a thread may have ended
         if (result.failed() > 0) {
             System.err.println("    " + result.failed() + " requests failed, the last with "
                     + driverOf(row).lastFailure());
@@ -202,9 +208,12 @@ final class ClusterRun {
         add(row, Quantity.P999, latencies.getValueAtPercentile(99.9) / 1e6);
         add(row, Quantity.MAX, latencies.getMaxValue() / 1e6);
         add(row, Quantity.SERVER_CPU, serverNanos / 1e3 / result.acknowledged());
-        add(row, Quantity.CLIENT_CPU, cpu.ownProcessors() * result.nanos() / 1e3 / result.acknowledged());
+        add(row, Quantity.CLIENT_CPU, clientNanos / 1e3 / result.acknowledged());
+        add(row, Quantity.CPU, (serverNanos + clientNanos + kernelNanos) / 1e3 / result.acknowledged());
+        add(row, Quantity.KERNEL, kernelNanos / result.nanos());
         add(row, Quantity.FAILED, (double) result.failed());
-        add(row, Quantity.OTHERS, Math.max(0, cpu.processors() - serverNanos / result.nanos()));
+        add(row, Quantity.OTHERS, Math.max(0, (foreignNanos - serverNanos - kernelNanos) / result.nanos()));
+        add(row, Quantity.STOLEN, (double) (UnchargedTime.stolenNanos() - stolenBefore) / result.nanos());
         add(row, Quantity.DISK, (servers.diskBytes() - diskBytesBefore) / result.acknowledged());
         return result;
     }

@@ -14,8 +14,13 @@ public enum Quantity {
     DISK("disk bytes each", "%,.0f"),
     SERVER_CPU("servers' CPU, us each", "%,.1f"),
     CLIENT_CPU("client's CPU, us each", "%,.1f"),
+    /** The time of the servers, the client and the kernel's threads. */
+    CPU("all CPU, us each", "%,.1f"),
+    KERNEL("cores of kernel threads", "%.2f"),
     FAILED("failed requests", "%,.0f"),
     OTHERS("cores used by others", "%.2f"),
+    /** The part of {@link #OTHERS} that the host of a virtual machine has taken. */
+    STOLEN("cores taken by the host", "%.2f"),
     TIME("ms", "%,.0f"),
     RSS("RSS, MiB", "%,.0f"),
     PSS("PSS, MiB", "%,.0f");

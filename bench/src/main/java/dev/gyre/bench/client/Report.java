@@ -3,7 +3,8 @@ package dev.gyre.bench.client;
 import dev.gyre.bench.OwnAndForeignCpuMeter;
 import java.io.PrintStream;
 import java.util.ArrayList;
-import java.util.DoubleSummaryStatistics;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,24 +75,32 @@ final class Report {
 
     private void print(Target target, PrintStream out) {
         boolean isMinimum = target.quantity() == Quantity.RATE;
-        DoubleSummaryStatistics variants = samples.keySet().stream()
+        Comparator<String> byFigure = Comparator.comparingDouble(name -> figure(name, target.row(), target.quantity()));
+        var variants = samples.keySet().stream()
                 .filter(name -> name.equals(target.reference()) || name.startsWith(target.reference() + "-"))
-                .mapToDouble(name -> figure(name, target.row(), target.quantity()))
-                .summaryStatistics();
-        double ratio = figure(target.subject(), target.row(), target.quantity())
-                / (isMinimum ? variants.getMax() : variants.getMin());
-        if (variants.getCount() == 0 || Double.isNaN(ratio)) {
+                .toList();
+        if (variants.isEmpty()
+                || variants.stream().anyMatch(name -> Double.isNaN(figure(name, target.row(), target.quantity())))) {
             return;
         }
+        var best = Collections.max(variants, isMinimum ? byFigure : byFigure.reversed());
+        double ratio = figure(target.subject(), target.row(), target.quantity())
+                / figure(best, target.row(), target.quantity());
+        if (Double.isNaN(ratio)) {
+            return;
+        }
+        double cpuRatio =
+                figure(target.subject(), target.row(), Quantity.CPU) / figure(best, target.row(), Quantity.CPU);
         out.printf(
-                "%-28s %-10s %-22s %6.2f   target: %s %s, %s%n",
+                "%-28s %-10s %-22s %6.2f   target: %s %s, %s%s%n",
                 target.row().title,
                 target.quantity().title,
                 target.subject() + " / " + target.reference(),
                 ratio,
                 isMinimum ? "at least" : "at most",
                 target.ratio(),
-                (isMinimum ? ratio >= target.ratio() : ratio <= target.ratio()) ? "reached" : "MISSED");
+                (isMinimum ? ratio >= target.ratio() : ratio <= target.ratio()) ? "reached" : "MISSED",
+                Double.isNaN(cpuRatio) ? "" : "; ratio of CPU time per request: %.2f".formatted(cpuRatio));
     }
 
     /** Returns the median of the samples, or NaN if there are none. Signs of trouble are reported by their maximum. */

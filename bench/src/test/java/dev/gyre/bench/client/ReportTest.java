@@ -21,6 +21,18 @@ class ReportTest {
     }
 
     @Test
+    void theRatioOfCpuTimeIsTakenAgainstTheFastestVariantAndNotTheCheapest() {
+        addRate("ours", 600);
+        addRate("peer-slow", 100);
+        addRate("peer-fast", 500);
+        report.add("ours", List.of(new Sample(Row.WARM_64, Quantity.CPU, 10)));
+        report.add("peer-slow", List.of(new Sample(Row.WARM_64, Quantity.CPU, 5)));
+        report.add("peer-fast", List.of(new Sample(Row.WARM_64, Quantity.CPU, 40)));
+
+        assertThat(printed()).contains("CPU time per request: 0.25");
+    }
+
+    @Test
     void aContenderThatFailsInOneRoundGetsNoFigures() {
         addRate("ours", 600);
         addRate("peer", 500);

@@ -70,7 +70,7 @@ public final class FutureBridge {
         this(new Handover(loop, scheduler), wouldDeadlock, null);
     }
 
-    private FutureBridge(Handover handover, BooleanSupplier wouldDeadlock, @Nullable FutureBridge parent) {
+    FutureBridge(Handover handover, BooleanSupplier wouldDeadlock, @Nullable FutureBridge parent) {
         this.handover = handover;
         this.wouldDeadlock = wouldDeadlock;
         this.parent = parent;

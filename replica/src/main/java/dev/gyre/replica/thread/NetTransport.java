@@ -2,7 +2,6 @@ package dev.gyre.replica.thread;
 
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
-import dev.gyre.core.log.SafeLogger;
 import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.net.NetClient;
 import dev.gyre.net.NetClientOptions;
@@ -17,12 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * The connections to one cluster, which all clients of this JVM with the same addresses, options and credentials share.
@@ -31,9 +25,7 @@ import org.slf4j.Logger;
  * <p>While they all use one group, the members recommend its leader. With several groups, each has a route of its own,
  * and a busy one asks for its leader.
  */
-final class NetTransport implements Scheduler, Executor, AutoCloseable {
-    private static final Logger log = SafeLogger.of(NetTransport.class);
-
+final class NetTransport implements AutoCloseable {
     /** The number of requests with commands in one period at which a group asks for its leader. */
     private static final int BUSY_REQUESTS = 8;
 
@@ -53,7 +45,7 @@ final class NetTransport implements Scheduler, Executor, AutoCloseable {
 
     private final Key key;
     private final NetClient<Wire> client;
-    private final ScheduledExecutorService thread;
+    private final ClientLoop loop;
     private final FutureBridge bridge;
     private int users;
 
@@ -65,8 +57,8 @@ final class NetTransport implements Scheduler, Executor, AutoCloseable {
     private NetTransport(Key key, NetClient<Wire> client) {
         this.key = key;
         this.client = client;
-        thread = client.eventLoop();
-        bridge = new FutureBridge(this, this, () -> false);
+        loop = ClientLoop.of(client.eventLoop());
+        bridge = loop.newBridge();
     }
 
     /** Returns the transport for some settings. Each call must be followed by one of {@link #close}. */
@@ -84,6 +76,10 @@ final class NetTransport implements Scheduler, Executor, AutoCloseable {
             transport.users++;
             return transport;
         }
+    }
+
+    Scheduler scheduler() {
+        return loop;
     }
 
     FutureBridge newBridge() {
@@ -117,7 +113,7 @@ final class NetTransport implements Scheduler, Executor, AutoCloseable {
 
     private void followLeaderIfBusy(Binding binding, String group) {
         if (recentRequests.isEmpty()) {
-            after(BUSY_PERIOD, recentRequests::clear);
+            loop.after(BUSY_PERIOD, recentRequests::clear);
         }
         if (recentRequests.merge(group, 1, Integer::sum) == BUSY_REQUESTS) {
             // Without an answer, the current member goes on forwarding.
@@ -131,53 +127,8 @@ final class NetTransport implements Scheduler, Executor, AutoCloseable {
 
     private Promise<Wire> promiseOf(CompletableFuture<Outcome<Wire>> call) {
         var reply = new Promise<Wire>();
-        var unused = call.thenAccept(reply::complete).exceptionally(this::report);
+        var unused = call.thenAccept(reply::complete).exceptionally(ClientLoop::report);
         return reply;
-    }
-
-    @Override
-    public Runnable after(Duration delay, Runnable action) {
-        try {
-            var timer = thread.schedule(reporting(action), TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
-            return () -> timer.cancel(false);
-        } catch (RejectedExecutionException closed) {
-            return () -> {};
-        }
-    }
-
-    @Override
-    public void soon(Runnable action) {
-        execute(action);
-    }
-
-    @Override
-    public long nowNanos() {
-        return System.nanoTime();
-    }
-
-    @Override
-    public void execute(Runnable action) {
-        try {
-            thread.execute(reporting(action));
-        } catch (RejectedExecutionException closed) {
-            log.debug("the client has been closed, so an action is discarded");
-        }
-    }
-
-    /** The executor would keep an exception in a future that nobody reads. */
-    private Runnable reporting(Runnable action) {
-        return () -> {
-            try {
-                action.run();
-            } catch (RuntimeException defect) {
-                report(defect);
-            }
-        };
-    }
-
-    private @Nullable Void report(Throwable defect) {
-        log.error("a task of the replica client has failed", defect);
-        return null;
     }
 
     @Override
@@ -189,6 +140,7 @@ final class NetTransport implements Scheduler, Executor, AutoCloseable {
             OPEN.remove(key);
         }
         bridge.end(RaftProblem.CLIENT_CLOSED.problem("the client has been closed"));
+        loop.release();
         client.close();
     }
 }

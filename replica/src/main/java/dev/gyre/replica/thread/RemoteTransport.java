@@ -53,17 +53,17 @@ public final class RemoteTransport implements Transport, AutoCloseable {
 
     @Override
     public Runnable after(Duration delay, Runnable action) {
-        return shared.after(delay, action);
+        return shared.scheduler().after(delay, action);
     }
 
     @Override
     public void soon(Runnable action) {
-        shared.soon(action);
+        shared.scheduler().soon(action);
     }
 
     @Override
     public long nowNanos() {
-        return shared.nowNanos();
+        return shared.scheduler().nowNanos();
     }
 
     @Override

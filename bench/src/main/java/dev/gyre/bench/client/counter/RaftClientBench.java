@@ -1,6 +1,7 @@
 package dev.gyre.bench.client.counter;
 
 import dev.gyre.bench.Certificates;
+import dev.gyre.bench.PreparedJvm;
 import dev.gyre.bench.Scratch;
 import dev.gyre.bench.client.ClientBench;
 import dev.gyre.bench.client.Contender;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Option;
             "Compares a counter on Replica with one on Aeron Cluster. The contenders are:",
             "  replica: Replica with server.options and an AOT cache, and ReplicaClient",
             "  replica-tls: the same with TLS between all processes",
+            "  replica-no-cache: the same as replica without the AOT cache",
             "  replica-default: the same as replica with default JVM options and no cache",
             "  submit-leader, submit-follower: Replica.submit at a member with that role,",
             "    which runs in the client's JVM and counts towards the client's CPU time",
@@ -40,6 +42,7 @@ public final class RaftClientBench extends ClientBench {
             List.of(
                     "replica",
                     "replica-tls",
+                    "replica-no-cache",
                     "replica-default",
                     "small-map",
                     "large-map",
@@ -72,6 +75,11 @@ public final class RaftClientBench extends ClientBench {
                     new Target(Row.START, Quantity.TIME, "replica", "aeron", 1),
                     new Target(Row.COLD_64, Quantity.RATE, "replica", "aeron", 0.6),
                     new Target(Row.WARM_1, Quantity.RATE, "replica", "aeron", 1),
+                    new Target(Row.WARM_64, Quantity.RATE, "replica", "aeron", 1.5),
+                    new Target(Row.CONNECTIONS_64, Quantity.RATE, "replica", "aeron", 1.3),
+                    new Target(Row.WARM_1, Quantity.RATE, "replica-no-cache", "aeron", 1),
+                    new Target(Row.WARM_64, Quantity.RATE, "replica-no-cache", "aeron", 1.5),
+                    new Target(Row.CONNECTIONS_64, Quantity.RATE, "replica-no-cache", "aeron", 1.3),
                     new Target(Row.CLIENTS_64, Quantity.RATE, "replica", "aeron", 1.2),
                     new Target(Row.SNAPSHOTS_RATE, Quantity.P999, "large-map", "small-map", 2),
                     new Target(Row.SNAPSHOTS_RATE, Quantity.P999, "large-hash-map", "small-map", 8),
@@ -107,12 +115,20 @@ public final class RaftClientBench extends ClientBench {
     @Override
     protected Contender contender(String name) throws IOException, InterruptedException {
         return switch (name) {
-            case "replica" -> new ReplicaCounter(name, Application.COUNTER.prepare(), /* certificates= */ null);
-            case "replica-default" -> new ReplicaCounter(name, /* preparedJvm= */ null, /* certificates= */ null);
+            case "replica" ->
+                new ReplicaCounter(name, Application.COUNTER.prepare(), List.of(), /* certificates= */ null);
+            case "replica-no-cache" ->
+                new ReplicaCounter(
+                        name,
+                        /* preparedJvm= */ null,
+                        List.of("@" + PreparedJvm.SERVER_OPTIONS),
+                        /* certificates= */ null);
+            case "replica-default" ->
+                new ReplicaCounter(name, /* preparedJvm= */ null, List.of(), /* certificates= */ null);
             case "replica-tls" -> {
                 var folder = new Scratch().dir();
                 Certificates.create(folder);
-                yield new ReplicaCounter(name, Application.COUNTER.prepare(), folder.toString());
+                yield new ReplicaCounter(name, Application.COUNTER.prepare(), List.of(), folder.toString());
             }
             case "submit-leader", "submit-follower" -> new EmbeddedCounter(name.equals("submit-leader"));
             case "small-map" -> map(name, Application.FREEZABLE_MAP, SMALL_MAP_ENTRIES);

@@ -16,18 +16,21 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Three {@link ReplicaNode}s that are called through a {@link ReplicaClient} with all their addresses.
  *
- * @param preparedJvm the JVM of the servers, or null for one with default options
+ * @param preparedJvm the JVM of the servers, or null for one without a cache
+ * @param jvmOptions further options of that JVM
  * @param certificates the folder of the {@link Certificates}, or null without TLS
  */
 record ReplicaCounter(
         String name,
         @Nullable PreparedJvm preparedJvm,
+        List<String> jvmOptions,
         @Nullable String certificates) implements Contender {
     @Override
     public boolean supports(Row row) {
@@ -39,7 +42,8 @@ record ReplicaCounter(
     @Override
     public ProcessBuilder server(int index, Layout layout) {
         var arguments = ReplicaNode.arguments(Application.COUNTER, index, /* mayLead= */ true, layout);
-        var options = new ArrayList<>(layout.jvmOptions());
+        var options = new ArrayList<>(jvmOptions);
+        options.addAll(layout.jvmOptions());
         if (certificates != null) {
             options.add("-D" + ReplicaNode.TLS_PROPERTY + "=" + certificates);
         }
