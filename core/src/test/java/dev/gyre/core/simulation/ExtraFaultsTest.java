@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.core.Event;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.SimulationHooks;
+import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.simulation.Probed.Msg;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -275,7 +276,7 @@ class ExtraFaultsTest {
             }
         });
 
-        simulation.sweep(1, 30, run -> ping(run, "n0", SECOND));
+        simulation.allow(SimulationProblem.NEVER_SERVED).sweep(1, 30, run -> ping(run, "n0", SECOND));
         assertThat(types).containsExactly(Long.class);
         assertThat(latencies).doesNotContain(0L);
 
