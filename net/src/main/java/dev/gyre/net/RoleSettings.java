@@ -28,12 +28,16 @@ final class RoleSettings {
         var config = Configuration.of(Configuration.Kind.SERVER, flags);
         config.check();
         parser = new SettingsParser(config);
+        var id = config.get(Setting.NODE).orElseThrow().value();
+        role = application.roleOf(id);
+        if (config.get(Setting.PEERS).isEmpty()) {
+            throw new IllegalArgumentException("--peers is missing: list the addresses of " + application.nodeIds());
+        }
         var given = parser.settings();
-        role = application.roleOf(given.nodeId());
         var missing = application.roles().stream()
                 .filter(other -> role.callees().contains(other.name()))
                 .flatMap(other -> other.nodeIds().stream())
-                .filter(id -> !given.peers().containsKey(id))
+                .filter(callee -> !given.peers().containsKey(callee))
                 .toList();
         if (!missing.isEmpty()) {
             throw new IllegalArgumentException(

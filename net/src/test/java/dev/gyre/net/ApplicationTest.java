@@ -227,6 +227,7 @@ class ApplicationTest {
     @Test
     void mistakesAreRefused() {
         assertRefused("lacks [back1]", "middle0", "middle0=localhost:1,back0=localhost:2");
+        assertRefused("back belongs to none", "back", "back0=localhost:1,back1=localhost:2");
         assertRefused("too few nodes", "back0", "back0=localhost:1");
         assertRefused("bak1 belongs to none", "back0", "back0=localhost:1,bak1=localhost:2");
         assertThatIllegalArgumentException()

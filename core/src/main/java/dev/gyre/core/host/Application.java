@@ -100,7 +100,7 @@ public final class Application {
                 Help.printAndExit(usage() + "\n\n" + NodeConfig.help());
             }
             if (isAll == config.get(Setting.NODE).isPresent()) {
-                throw new IllegalArgumentException("give either --node or all.\n" + usage());
+                throw new IllegalArgumentException("give either --node, or all as the first argument.\n" + usage());
             }
         } catch (IllegalArgumentException e) {
             throw Help.exit(e);

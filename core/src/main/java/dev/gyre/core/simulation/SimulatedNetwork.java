@@ -337,8 +337,13 @@ public final class SimulatedNetwork {
         } else {
             observer.dropped(number, call, obstacle.get());
             var error = RemoteCalls.unreachable(call.dest(), obstacle.get());
-            var failure =
-                    new Letter(call.dest(), call.src(), ErrorBody.TYPE, OptionalLong.empty(), call.msgId(), error);
+            var failure = new Letter(
+                    /* src= */ call.dest(),
+                    /* dest= */ call.src(),
+                    ErrorBody.TYPE,
+                    /* msgId= */ OptionalLong.empty(),
+                    /* inReplyTo= */ call.msgId(),
+                    error);
             long failureNumber = sent++;
             observer.sent(failureNumber, failure);
             handOver(failureNumber, failure, failure, Optional.empty());

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -64,7 +65,7 @@ class BetweenRolesTest {
             Simulation.of(gateways).with(stores).chaos(Duration.ofSeconds(20));
 
     /** Returns the kinds of outcomes of one call for each seed, which is made after two seconds. */
-    private TreeSet<String> outcomes(FaultPlan plan) {
+    private Set<String> outcomes(FaultPlan plan) {
         var kinds = new TreeSet<String>();
         simulation.faults(plan).allow(SimulationProblem.NEVER_SERVED).sweep(1, 20, run -> {
             var client = run.client();

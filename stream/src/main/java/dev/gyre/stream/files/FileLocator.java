@@ -258,9 +258,10 @@ public final class FileLocator {
      * the lines that were read last. Other files than logs may be exported anew with the same end, and are no continuation then.
      */
     private Optional<FileCursor> afterEdit(FilePosition position, FoundFile file, RotatedFiles files) {
-        if (!isLog(files)) {
-            return Optional.empty();
-        }
+        return isLog(files) ? findTail(position, file) : Optional.empty();
+    }
+
+    private Optional<FileCursor> findTail(FilePosition position, FoundFile file) {
         try (var lines = file.open(options.charset(), true)) {
             return lines.findTail(position.cursor());
         }
@@ -293,7 +294,7 @@ public final class FileLocator {
         var direct =
                 current.filter(file -> isEvident(position, file.stat())).flatMap(file -> open(file, position, true));
         if (direct.isPresent()) {
-            return direct.get();
+            return checkedForCopies(position, direct.get());
         }
         if (current.isEmpty() && options.following().isPresent() && isFolderMissing()) {
             return new Missing();
@@ -324,6 +325,40 @@ public final class FileLocator {
             }
         }
         return search(position, head);
+    }
+
+    private Opened checkedForCopies(FilePosition position, Opened log) {
+        try {
+            if (position.file().mayBe(log.file().stat())) {
+                warnIfCopied(position, log.file());
+            }
+            return log;
+        } catch (RuntimeException e) {
+            log.lines().close();
+            throw e;
+        }
+    }
+
+    /** Reports a log that still has what was read, but has been copied to a rotated file, and may have been truncated and written again. */
+    private void warnIfCopied(FilePosition position, FoundFile log) {
+        if (position.cursor().isAtStart()
+                || !position.hasTime()
+                || position.isAtEndOf(log.stat())
+                || !mayHaveRotatedFiles()) {
+            return;
+        }
+        RotatedFiles.list(path, options.rotatedTo(), position).notOlder().stream()
+                .filter(copy -> ownNames().addsOnlyNumbers(copy.name()) && !isInput(copy))
+                .filter(copy -> copy.stat().birth() >= position.file().modified())
+                .filter(copy -> copy.stat().modified() <= log.stat().modified() && has(copy, position.cursor()))
+                .findFirst()
+                .ifPresent(copy -> warnOfLoss(
+                        OperatorProblem.INPUT_FILE_TRUNCATED,
+                        path + " has been copied to " + copy.path()
+                                + " and written since. It begins with the lines that were"
+                                + " read, but may have been truncated and repeat them. Rotate by renaming instead. If you continue,"
+                                + " reading resumes at offset " + position.offset()
+                                + ", so such repeated lines are lost"));
     }
 
     private boolean isAlias(FilePosition position) {
@@ -425,13 +460,17 @@ public final class FileLocator {
         }
         var opened = openAny(position, files);
         if (opened.isPresent() && opened.get().isCurrent()) {
-            return opened.get();
+            return checkedForCopies(position, opened.get());
         }
         var copy = opened.map(Opened::file).or(() -> shorterCopy(position, head, files));
         if (copy.isEmpty()) {
             return lost(position, files);
         }
         try {
+            if (isOriginalOfEdit(copy.get(), position, files)) {
+                opened.ifPresent(own -> own.lines().close());
+                return afterBackup(position, files.current().orElseThrow(), copy.get());
+            }
             files.beforeMissingNewest(copy.get())
                     .ifPresent(newest -> warnLost("the newest rotated file is " + newest.path()
                             + ", so a later one may have been deleted with its lines"));
@@ -446,6 +485,39 @@ public final class FileLocator {
             warnTruncated();
         }
         return location;
+    }
+
+    /**
+     * Returns whether the position's file, which now has another name, may be what an edit has left of the log. Reading the log as its
+     * successor would then repeat all lines. A name that rotation gives rules that out.
+     */
+    private boolean isOriginalOfEdit(FoundFile file, FilePosition position, RotatedFiles files) {
+        var log = files.current().filter(now -> now.stat().size() > 0);
+        if (log.isEmpty() || position.cursor().isAtStart() || files.isConventional(file)) {
+            return false;
+        }
+        boolean isBackup = RotatedNames.isBackup(file.name());
+        return has(log.get(), position.cursor())
+                ? isBackup
+                : (isBackup && !options.skipsLostLines())
+                        || findTail(position, log.get()).isPresent();
+    }
+
+    private Location afterBackup(FilePosition position, FoundFile log, FoundFile backup) {
+        var unchanged = open(log, position, true);
+        if (unchanged.isPresent()) {
+            return unchanged.get();
+        }
+        var moved = findTail(position, log)
+                .orElseThrow(() -> corrupt(
+                        OperatorProblem.INPUT_FILE_REPLACED,
+                        position,
+                        ", and that content is now in " + backup.path()
+                                + ", as after an edit that keeps a backup. Restore it. If the log was"
+                                + " rotated instead, give that file a name with a number, such as "
+                                + FileNameFilter.nameOf(path) + ".1"));
+        warnEdited(position, moved);
+        return open(log, position.withCursor(moved), true).orElseThrow(FoundFile.Moving::new);
     }
 
     /** Finds the file of a position without a fingerprint: by its inode, or else by its time. */
@@ -609,6 +681,9 @@ public final class FileLocator {
             }
             file = opened.map(Opened::file).or(() -> shorterCopy(position, head, files));
         }
+        if (file.isPresent() && isOriginalOfEdit(file.get(), position, files)) {
+            return new Successors(Optional.empty(), List.of(), files.current());
+        }
         var later = file.isPresent() ? after(file.get(), files) : writtenSince(files);
         if (file.isEmpty() && !later.isEmpty() && !position.cursor().isAtStart()) {
             // An editor saves a file by renaming a new one over it.
@@ -688,9 +763,12 @@ public final class FileLocator {
     private void warnEdited(FilePosition position, FileCursor moved) {
         warnOfLoss(
                 OperatorProblem.INPUT_FILE_REPLACED,
-                path + " has been edited in the part that was read, up to offset " + position.offset()
-                        + ", and the results do not include that edit. Undo it. If you continue, reading resumes after"
-                        + " the last line that was read, at offset " + moved.offset());
+                path
+                        + " has been edited in the part that was read, and the results do not include that edit. Undo it. The"
+                        + " kilobyte that was read last has moved from offset " + position.offset() + " to "
+                        + moved.offset()
+                        + ". If you continue, all before it is skipped, which loses new lines if the log was instead truncated and"
+                        + " has repeated that text. After a restart, this concerns what the last snapshot had read");
     }
 
     /** Reports that the file of a position is gone, although it is known to have had more. */

@@ -323,6 +323,10 @@ final class RotatedFiles {
         return file.stat().modified() >= position.file().modified();
     }
 
+    boolean isConventional(FoundFile file) {
+        return names.isConventional(file.name());
+    }
+
     /** Returns whether the log has been rotated before. */
     boolean hasRotatedFiles() {
         return conventional().findAny().isPresent();

@@ -43,6 +43,10 @@ final class RotatedNames {
     /** The name of a folder for one period, such as {@code 2026-01} or {@code 01-2026}. */
     private static final Pattern PERIOD = Pattern.compile("[\\d._-]*(19|20)\\d\\d[\\d._-]*");
 
+    /** The endings with which editors, {@code sed} and {@code patch} keep the original of a file that they change. */
+    private static final Pattern BACKUP =
+            Pattern.compile(".*(~|\\.bak|\\.backup|\\.orig|\\.save)", Pattern.CASE_INSENSITIVE);
+
     private final String log;
     private final String stem;
     private final String extension;
@@ -68,6 +72,10 @@ final class RotatedNames {
     static boolean isCompressed(String name) {
         int dot = name.lastIndexOf('.');
         return dot >= 0 && COMPRESSION.contains(name.substring(dot));
+    }
+
+    static boolean isBackup(String name) {
+        return BACKUP.matcher(name).matches();
     }
 
     /** Returns whether a file's content is worth comparing with that of the log. */

@@ -372,6 +372,49 @@ class RotationTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "app.log.bak, true",
+        "app.log.bak, false",
+        "app.log~, false",
+        "app.log.mine, true",
+        "app.log.mine, false"
+    })
+    void editThatKeepsABackupIsNoRotation(String backup, boolean isRestarted) throws IOException {
+        run.close();
+        run.source = TextFiles.file(log).following(SECOND).rotationWait(Duration.ZERO);
+        readManyLines();
+        var original = Files.move(log, log.resolveSibling(backup));
+        touch(Files.writeString(log, Files.readString(original).replace("line 3\n", "3\n") + "new\n"), 1);
+
+        assertThat(isRestarted ? restartAndRead() : run.read()).containsExactly("new");
+        assertThat(run.warnings).singleElement().returns(OperatorProblem.INPUT_FILE_REPLACED.id(), Problem::code);
+    }
+
+    @Test
+    void shortLogBesideABackupContinuesOnlyIfItIsUnchanged() throws IOException {
+        run.close();
+        Files.move(log, log.resolveSibling("app.log~"));
+        touch(Files.writeString(log, "one\ntwo\n"), 1);
+        assertThat(run.read()).containsExactly("two");
+        assertThat(run.warnings).isEmpty();
+
+        run.close();
+        Files.move(log, log.resolveSibling("app.log.bak"));
+        touch(Files.writeString(log, "ONE\ntwo\n"), 2);
+        assertThatThrownBy(run::read).hasMessageContainingAll("app.log.bak", OperatorProblem.INPUT_FILE_REPLACED.id());
+    }
+
+    @Test
+    void logThatRepeatsItsLinesAfterACopyIsReported() throws IOException {
+        run.close();
+        Files.copy(log, log.resolveSibling("app.log.1"));
+        touch(Files.writeString(log, "one\ntwo\n"), 5);
+
+        assertThat(run.read()).containsExactly("two");
+        assertThat(run.warnings).singleElement().returns(OperatorProblem.INPUT_FILE_TRUNCATED.id(), Problem::code);
+    }
+
     private List<String> restartAndRead() {
         run.close();
         return run.read();
