@@ -211,10 +211,10 @@ class SnapshotComparisonTest {
     void lateWriterRunsBeforeTheNextRequestAndWithoutFurtherEntries() {
         simulation(Kind.WAITS_FOR_WRITER).faults(FaultPlan.NONE).sweep(1, 2 * SEEDS, run -> {
             var client = run.client();
-            long puts = 100 + run.random().nextInt(8);
-            for (long put = 0; put < puts; put++) {
+            int puts = 100 + run.random().nextInt(8);
+            for (int put = 0; put < puts; put++) {
                 run.after(
-                        Duration.ofMillis(2_000 + 20 * put),
+                        Duration.ofMillis(2_000 + 20L * put),
                         () -> client.call("n0", new Msg.Put("k"), Duration.ofSeconds(3)));
             }
             run.check(() -> assertThat(run.nodeIds()).noneMatch(id -> run.service(id, Tickets.class).isWriting));

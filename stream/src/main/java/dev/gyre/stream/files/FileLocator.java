@@ -340,7 +340,7 @@ public final class FileLocator {
     }
 
     /** Reports a log that still has what was read, but has been copied to a rotated file, and may have been truncated and written again. */
-    private void warnIfCopied(FilePosition position, FoundFile log) {
+    void warnIfCopied(FilePosition position, FoundFile log) {
         if (position.cursor().isAtStart()
                 || !position.hasTime()
                 || position.isAtEndOf(log.stat())

@@ -82,6 +82,8 @@ public final class FileSourcePartition<T> implements Source.Partition<T> {
 
     /** While there is nothing to read, the files whose change ends that; otherwise empty. */
     private List<Watch> watched = List.of();
+    /** The folder of the open file, as it was when the reader reached the end. */
+    private @Nullable Watch folderAtEnd;
     /** The file whose unterminated last line is waiting. */
     private Optional<FoundFile> withheld = Optional.empty();
     /** The size of the rotated files that follow the open one, when they were last listed. */
@@ -124,6 +126,7 @@ public final class FileSourcePartition<T> implements Source.Partition<T> {
         }
         status = ReadStatus.BEHIND;
         try {
+            lookForCopies();
             var instead = reader == null ? open() : Optional.<Polled>empty();
             var records = reader;
             if (records == null) {
@@ -144,6 +147,14 @@ public final class FileSourcePartition<T> implements Source.Partition<T> {
         } catch (FoundFile.Moving e) {
             return Polled.later(RETRY);
         }
+    }
+
+    /** Checks a file that has stayed open and has changed, if its folder has changed too. Any other is checked when it is located. */
+    private void lookForCopies() {
+        if (folderAtEnd != null && reader != null && current.isPresent() && folderAtEnd.hasChanged()) {
+            locator.warnIfCopied(mark.withCursor(reader.lines().cursor()), new FoundFile(path, current.get()));
+        }
+        folderAtEnd = null;
     }
 
     /** Reads from the files that have been left, while the partition has no other reading in progress. Returns whether they have more. */
@@ -375,6 +386,9 @@ public final class FileSourcePartition<T> implements Source.Partition<T> {
         }
         if (!staysOpen(lines) || before.id() != mark.file().id()) {
             close();
+        } else {
+            var folder = RotatedFiles.folderOf(path.toAbsolutePath());
+            folderAtEnd = new Watch(folder, FileStat.at(folder));
         }
         return await(ReadStatus.CAUGHT_UP, List.of(new Watch(path, Optional.of(before))));
     }

@@ -405,9 +405,13 @@ class RotationTest {
         assertThatThrownBy(run::read).hasMessageContainingAll("app.log.bak", OperatorProblem.INPUT_FILE_REPLACED.id());
     }
 
-    @Test
-    void logThatRepeatsItsLinesAfterACopyIsReported() throws IOException {
-        run.close();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void logThatRepeatsItsLinesAfterACopyIsReported(boolean isRestarted) throws IOException {
+        if (isRestarted) {
+            run.close();
+        }
+        awaitLaterCreationTimes(log);
         Files.copy(log, log.resolveSibling("app.log.1"));
         touch(Files.writeString(log, "one\ntwo\n"), 5);
 
