@@ -297,7 +297,7 @@ class LayersTest {
                 .and()
                 // These read the package-private values of the settings classes, which would otherwise have to be
                 // public.
-                .haveNameNotMatching(".*[.](SettingsParser|ClusterLaunch|JobOverrides|ReplicaTraining)")
+                .haveNameNotMatching(".*[.](SettingsParser|RoleSettings|ClusterLaunch|JobOverrides|ReplicaTraining)")
                 .should()
                 .bePublic()
                 .check(CLASSES);

@@ -1,6 +1,6 @@
 package dev.gyre.formats;
 
-import dev.gyre.formats.mapping.Components;
+import dev.gyre.core.types.ComponentConverter;
 import dev.gyre.stream.io.OutputFormat;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -18,7 +18,7 @@ final class CsvRowPrinter<T> {
     private final List<String> names;
     private final BitSet nameLengths = new BitSet();
     private final String missingValue;
-    private final Components components;
+    private final ComponentConverter components;
 
     CsvRowPrinter(RecordType<T> type, CsvOptions options) {
         this.type = type;
@@ -27,16 +27,16 @@ final class CsvRowPrinter<T> {
         this.names = type.columns().stream().map(Column::name).toList();
         names.forEach(name -> nameLengths.set(name.length()));
         this.missingValue = options.missingValues.isEmpty() ? "" : options.missingValues.getFirst();
-        this.components = new Components(
+        this.components = new ComponentConverter(
                 type.shape(),
                 IntStream.range(0, names.size()).mapToObj(this::conversion).toList());
     }
 
     /** Returns the conversion of a component to its text, or to null if it is missing. */
-    private Components.Conversion conversion(int column) {
+    private ComponentConverter.Conversion conversion(int column) {
         var printer = CellType.of(type.columns().get(column), options, dialect.delimiter())
                 .printer();
-        return new Components.Conversion(column, column, component -> {
+        return new ComponentConverter.Conversion(column, column, component -> {
             Object value = component instanceof Optional<?> optional ? optional.orElse(null) : component;
             return value == null ? null : printer.apply(value);
         });

@@ -1,6 +1,7 @@
 package dev.gyre.formats.mapping;
 
 import dev.gyre.core.codec.Utf8;
+import dev.gyre.core.types.ComponentConverter;
 import dev.gyre.formats.MalformedRecordException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -130,7 +131,7 @@ final class WritePlan {
         var name = struct.shape().type().getSimpleName();
         var fields = stored.fields().get();
         var written = new BitSet();
-        var conversions = new ArrayList<Components.Conversion>();
+        var conversions = new ArrayList<ComponentConverter.Conversion>();
         for (int i = 0; i < struct.fields().size(); i++) {
             var component = struct.fields().get(i);
             var where = name + "." + component.name();
@@ -144,13 +145,13 @@ final class WritePlan {
                         where + " and another component both match the field " + field.name() + "; remove one");
             }
             written.set(place);
-            conversions.add(new Components.Conversion(i, place, step::apply));
+            conversions.add(new ComponentConverter.Conversion(i, place, step::apply));
         }
         @Nullable Object[] fallbacks = new Object[fields.size()];
         for (int place = 0; place < fallbacks.length; place++) {
             fallbacks[place] = written.get(place) ? null : fallback(name, fields.get(place));
         }
-        var components = new Components(struct.shape(), conversions);
+        var components = new ComponentConverter(struct.shape(), conversions);
         return record -> {
             @Nullable Object[] values = fallbacks.clone();
             components.convert(record, values);

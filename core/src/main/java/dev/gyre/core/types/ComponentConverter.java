@@ -1,8 +1,7 @@
-package dev.gyre.formats.mapping;
+package dev.gyre.core.types;
 
 import static java.lang.invoke.MethodType.methodType;
 
-import dev.gyre.core.types.RecordShape;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * component. Here the accessors and conversions are constants of one method handle, which the JVM compiles like code that was
  * written for the record. It does so for each instance, so keep one for as long as possible. Thread-safe.
  */
-public final class Components {
+public final class ComponentConverter {
     private final Copy<RuntimeException> copy;
 
     /**
@@ -37,7 +36,7 @@ public final class Components {
 
     /** Combines conversions, which are applied in the given order. The record must be {@linkplain RecordShape#isOpen open}. */
     @SuppressWarnings("unchecked") // see Copy
-    public Components(RecordShape shape, List<Conversion> conversions) {
+    public ComponentConverter(RecordShape shape, List<Conversion> conversions) {
         var accessors = shape.accessors();
         var steps = conversions.stream()
                 .map(conversion -> step(accessors[conversion.component], conversion))
@@ -75,7 +74,7 @@ public final class Components {
             var lookup = MethodHandles.lookup();
             var unary = methodType(Object.class, Object.class);
             var failed = lookup.findStatic(
-                    Components.class, "failed", methodType(Object.class, Method.class, Exception.class));
+                    ComponentConverter.class, "failed", methodType(Object.class, Method.class, Exception.class));
             var get = MethodHandles.catchException(
                     lookup.unreflect(accessor).asType(unary), Exception.class, failed.bindTo(accessor));
             var convert = lookup.findVirtual(Function.class, "apply", unary).bindTo(conversion.function);
