@@ -128,8 +128,8 @@ class ChangedProgramTest {
         assertThat(next.acknowledge(RaftProblem.REPLIES_CHANGED).join()).isTrue();
     }
 
-    @Test
-    void membersWithoutARecordAreStoppedByThatOfAnother() throws IOException {
+    /** Kills three members after a deposit, as if only {@code n0} had applied it. */
+    private void depositThatOnlyOneRecords() throws IOException {
         useNodes(3);
         var old = startAll(id -> Account.charging(0));
         deposit(old.getFirst(), 1);
@@ -138,6 +138,23 @@ class ChangedProgramTest {
         for (var id : List.of("n1", "n2")) {
             Files.delete(folder.resolve(id).resolve("raft.raft-replies-b"));
         }
+    }
+
+    @Test
+    void gracefulStopStoresNoReplayThatHasNotBeenCompared() throws IOException {
+        depositThatOnlyOneRecords();
+        var changed = startAll(id -> Account.charging(10));
+        await().pollInterval(Duration.ofMillis(1))
+                .until(() -> !changed.getFirst().findings().join().isEmpty());
+        List.of("n2", "n1", "n0").forEach(host::stop);
+
+        startAll(id -> Account.charging(0))
+                .forEach(replica -> assertThat(balance(replica)).isEqualTo(100));
+    }
+
+    @Test
+    void membersWithoutARecordAreStoppedByThatOfAnother() throws IOException {
+        depositThatOnlyOneRecords();
 
         var next = startAll(id -> Account.charging(10));
         var reads = next.stream()

@@ -286,7 +286,7 @@ public final class HashComparison {
             confirmation = applied.then(done -> compareWithAll(witnesses.all(), 0))
                     .then(compared -> disputes.isEmpty() ? Promise.of(compared) : poll.then(earlier -> poll()))
                     .map(judged -> {
-                        if (engine.objection().isEmpty()) {
+                        if (isRunning() && engine.objection().isEmpty()) {
                             replies.release();
                         }
                         return true;

@@ -262,10 +262,17 @@ public final class Engine implements StateAdmin {
         var given = replies.get(index);
         // A member that has diverged has recorded wrong replies.
         boolean mustMatch = given.isPresent() && internals.results().stoppedBy().isEmpty();
+        // Only another member may know what the clients were told.
+        boolean needsWitness = given.isEmpty()
+                && index <= internals.recoveredIndex()
+                && raft.status().core().membership().all().size() > 1;
         var policy = internals.results().policy();
         Callable<Optional<Applied<T>>> checked = () -> {
             var result = holder.advanceTo(index) ? Optional.of(work.call()) : Optional.<Applied<T>>empty();
             quota.recount();
+            if (needsWitness && result.flatMap(Applied::checksum).isPresent()) {
+                holder.storeNothingWhile(replies::isHeld);
+            }
             if (mustMatch && contradicts(result, given) && policy.stopsAt(repliesChanged(index))) {
                 holder.halt(repliesChanged(index)); // before any other task can read or store the state
             }
@@ -768,7 +775,7 @@ public final class Engine implements StateAdmin {
             return false;
         }
         try (disk) {
-            if (commits && holder.obstacle().isEmpty() && !holder.commit(0)) {
+            if (commits && holder.mayCommit() && !holder.commit(0)) {
                 var failure = holder.failure().orElseThrow();
                 throw new IOException(failure.problem().text(), failure.cause());
             }

@@ -55,7 +55,7 @@ public final class ReplyLog {
     private @Nullable StorageFile file;
     private ByteBuffer unwritten = ByteBuffer.allocate(RECORD_BYTES);
     private int recordsInTurn;
-    private boolean isHeld;
+    private volatile boolean isHeld;
     private boolean isClosed;
     private long firstHeld = NONE;
     private long firstUnchecked = NONE;
@@ -151,6 +151,7 @@ public final class ReplyLog {
         isHeld = true;
     }
 
+    /** Returns whether new checksums are held. Any thread may call this. */
     public boolean isHeld() {
         return isHeld;
     }

@@ -16,6 +16,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +62,9 @@ final class StateHolder {
 
     /** Why the state may be wrong, if it may. It then applies entries and is hashed, but is neither read nor copied. */
     private volatile Optional<Problem> doubt = Optional.empty();
+
+    /** Whether the state includes a replay that the other members have yet to confirm. */
+    private BooleanSupplier isUnconfirmed = () -> false;
 
     /** The last failure, until the state has been stored again. */
     private volatile Optional<StateFailure> failure = Optional.empty();
@@ -145,6 +149,15 @@ final class StateHolder {
     /** Any thread may call this. */
     void doubt(Optional<Problem> reason) {
         doubt = reason;
+    }
+
+    /** Prevents commits and snapshots while a condition holds, after which a wrong replay could be neither noticed nor undone. */
+    void storeNothingWhile(BooleanSupplier isUnconfirmed) {
+        this.isUnconfirmed = isUnconfirmed;
+    }
+
+    boolean mayCommit() {
+        return obstacle().isEmpty() && !isUnconfirmed.getAsBoolean();
     }
 
     /** Returns why the state is or may be wrong, if that is so. Any thread may call this. */
@@ -288,7 +301,7 @@ final class StateHolder {
      * @param deliveredIndex an index up to which all entries have been applied
      */
     boolean commit(long deliveredIndex) {
-        if (obstacle().isPresent()) {
+        if (!mayCommit()) {
             return false;
         }
         logIndex = Math.max(logIndex, deliveredIndex);
@@ -324,8 +337,14 @@ final class StateHolder {
 
     /** Captures the state and the upload for a snapshot. */
     Passes.Source<State.Image> snapshot(long deliveredIndex) throws IOException {
+        boolean isConfirmed = !isUnconfirmed.getAsBoolean(); // it may become so at any time
         commit(deliveredIndex);
         requireAvailable();
+        if (!isConfirmed) {
+            throw new RpcError(
+                    ErrorCode.TEMPORARILY_UNAVAILABLE,
+                    RaftProblem.GROUP_STARTING.problem("the other members have not yet confirmed the replayed log"));
+        }
         long index = logIndex;
         var current = upload;
         State.Image prefix = current == null ? out -> {} : current.image();
@@ -430,6 +449,7 @@ final class StateHolder {
         var before = halt;
         isRewinding = true;
         halt = Optional.empty(); // a state on disk has to be committed
+        isUnconfirmed = () -> false;
         guard("restore the state of another member", () -> {
             try (var in = new DataInputStream(copy.open())) {
                 long index = in.readLong();
