@@ -62,7 +62,7 @@ public final class NetHost implements NetworkHost {
                 : train(payloads, factory, configuration, Path.of(training)));
     }
 
-    /** Runs nodes of an application until the process is told to end, or one of them fails. The exit codes are those of a single node. */
+    /** Runs nodes of an application until the process is terminated or one of them fails. The exit codes are those of a single node. */
     @Override
     public int run(Application application, boolean isAll, List<String> flags) {
         return exitCodeOf(() -> {
