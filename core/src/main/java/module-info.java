@@ -86,7 +86,8 @@ module dev.gyre.core {
     exports dev.gyre.core.library to
             dev.gyre.kafka,
             dev.gyre.net,
-            dev.gyre.postgres;
+            dev.gyre.postgres,
+            dev.gyre.raft;
     exports dev.gyre.core.log to
             dev.gyre.admin,
             dev.gyre.jdbc,

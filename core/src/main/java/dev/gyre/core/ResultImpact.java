@@ -41,6 +41,7 @@ public enum ResultImpact {
                     "partitions-already-ended",
                     "records-in-doubt",
                     "replies-changed",
+                    "replies-unconfirmed",
                     "reply-field-ignored",
                     "rotated-file-lost",
                     "rotated-file-skipped",

@@ -129,6 +129,13 @@ public enum RaftProblem implements ProblemCode {
      */
     REPLIES_CHANGED,
 
+    /**
+     * The code has changed since the group ended, and no member can show the replies to its last commands, so the member does not serve.
+     *
+     * @since 0.6.0
+     */
+    REPLIES_UNCONFIRMED,
+
     /** The node cannot write the backup, or does not have the requested part of it. */
     BACKUP_INTERRUPTED,
 

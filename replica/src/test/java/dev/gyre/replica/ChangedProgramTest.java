@@ -15,6 +15,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,9 +24,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas on real files whose program changes between two starts, or differs from that of the others. */
@@ -166,6 +171,109 @@ class ChangedProgramTest {
         killAll();
         startAll(id -> Account.charging(0))
                 .forEach(replica -> assertThat(balance(replica)).isEqualTo(100));
+    }
+
+    /** Changes a part of the record of the last run, as other code (0) or another boot of the operating system (1) would. */
+    private void changeRun(int part, String... ids) throws IOException {
+        for (var id : ids) {
+            var file = folder.resolve(id).resolve("raft.raft-run");
+            var bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+            int offset = part * Long.BYTES;
+            Files.write(file, bytes.putLong(offset, 3 * bytes.getLong(offset)).array());
+        }
+    }
+
+    private List<Replica<Long, Long, Account>> start(ReplicaSpec<Long, Long, Account> spec, String... ids) {
+        return Stream.of(ids).map(id -> Replica.start(host, id, spec)).toList();
+    }
+
+    @Test
+    void newCodeWaitsForTheOnlyMemberThatMayKnowTheReplies() throws IOException {
+        depositThatOnlyOneRecords();
+        changeRun(0, "n0", "n1", "n2");
+
+        var next = start(Account.charging(10), "n1", "n2");
+        var read = next.getFirst().read(account -> account.balance);
+        next.forEach(replica -> awaitFinding(replica, "[replies-unconfirmed]", "Start [n0]"));
+        assertThat(read.state()).isNotEqualTo(Future.State.SUCCESS);
+        List.of("n1", "n2").forEach(host::stop);
+
+        startAll(id -> Account.charging(0)).forEach(replica -> {
+            assertThat(balance(replica)).isEqualTo(100);
+            assertThat(replica.findings().join()).isEmpty();
+        });
+    }
+
+    @Test
+    void sameCodeServesWithoutThatMember() throws IOException {
+        depositThatOnlyOneRecords();
+        changeRun(1, "n1", "n2");
+
+        start(Account.charging(0), "n1", "n2").forEach(replica -> {
+            assertThat(balance(replica)).isEqualTo(100);
+            assertThat(replica.findings().join()).isEmpty();
+        });
+    }
+
+    @Test
+    void otherSettingsAreComparedWithAMemberThatStartsLate() throws IOException {
+        depositThatOnlyOneRecords();
+
+        var early = start(Account.charging(10), "n1", "n2").getFirst();
+        var read = early.read(account -> account.balance);
+        await().until(() -> early.leader().join().isPresent());
+        await().during(Duration.ofSeconds(1)).until(() -> !read.isDone());
+        start(Account.charging(10), "n0");
+
+        awaitFinding(early, "[replies-changed]");
+        assertThat(read.state()).isNotEqualTo(Future.State.SUCCESS);
+    }
+
+    /** Kills a single member after a deposit that has no checksum, and lets its code change. */
+    private void depositThatNobodyRecords() throws IOException {
+        useNodes(1);
+        deposit(Replica.start(host, "n0", Account.charging(0)), 1);
+        killAll();
+        Files.delete(folder.resolve("n0").resolve("raft.raft-replies-b"));
+        changeRun(0, "n0");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void newCodeAppliesAnEntryThatWasNeverAnswered() throws IOException {
+        depositThatNobodyRecords();
+
+        assertThat(balance(Replica.start(host, "n0", Account.charging(10)))).isEqualTo(90);
+    }
+
+    @Test
+    void newCodeDoesNotServeAfterAPowerLossUnlessThatIsAccepted() throws IOException {
+        depositThatNobodyRecords();
+        changeRun(1, "n0");
+
+        var changed = Replica.start(host, "n0", Account.charging(10));
+        awaitFinding(changed, "[replies-unconfirmed]", "power loss", "--accept-findings replies-unconfirmed");
+        await().until(() -> !changed.readiness().isReady());
+        host.stop("n0");
+
+        var policy = ResultPolicy.defaults().accepting(RaftProblem.REPLIES_UNCONFIRMED);
+        var accepted = Replica.start(host, "n0", Account.charging(0).withResultPolicy(policy));
+        assertThat(balance(accepted)).isEqualTo(100);
+        awaitFinding(accepted, "[replies-unconfirmed]", "acknowledge");
+    }
+
+    @Test
+    void gracefulStopIsRecordedSoThatARebootLosesNothing() throws IOException {
+        useNodes(1);
+        deposit(Replica.start(host, "n0", Account.charging(0)), 1);
+        var file = folder.resolve("n0").resolve("raft.raft-run");
+        assertThat(ByteBuffer.wrap(Files.readAllBytes(file)).getLong(Long.BYTES))
+                .isNotZero();
+
+        host.stop("n0");
+
+        assertThat(ByteBuffer.wrap(Files.readAllBytes(file)).getLong(Long.BYTES))
+                .isZero();
     }
 
     /** Its set has another order, and its refusal another text, in every call. */

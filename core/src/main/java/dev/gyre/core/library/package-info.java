@@ -1,4 +1,4 @@
-/** The refusal of libraries that an application has selected in too old a version. */
+/** The jars of a program, and the refusal of libraries that it has selected in too old a version. */
 @NullMarked
 package dev.gyre.core.library;
 

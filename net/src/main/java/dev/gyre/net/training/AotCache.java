@@ -1,6 +1,7 @@
 package dev.gyre.net.training;
 
 import dev.gyre.core.NodeProblem;
+import dev.gyre.core.library.ProgramJars;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -9,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.zip.CRC32C;
 
 /**
  * The check that the JVM's AOT cache belongs to the jars of this process. JDK 25 does not notice that a jar has changed,
@@ -20,8 +20,6 @@ import java.util.zip.CRC32C;
  * copying changes them.
  */
 public final class AotCache {
-    private static final int BUFFER_BYTES = 64 << 10;
-
     private static boolean isChecked;
 
     private final Path cache;
@@ -108,13 +106,6 @@ public final class AotCache {
     }
 
     private static String checksum(Path jar) throws IOException {
-        var crc = new CRC32C();
-        var buffer = new byte[BUFFER_BYTES];
-        try (var in = Files.newInputStream(jar)) {
-            for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-                crc.update(buffer, 0, count);
-            }
-        }
-        return Long.toHexString(crc.getValue()) + "-" + Files.size(jar);
+        return Long.toHexString(ProgramJars.crcOf(jar)) + "-" + Files.size(jar);
     }
 }

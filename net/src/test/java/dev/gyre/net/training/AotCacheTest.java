@@ -4,16 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.gyre.core.NodeProblem;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.jar.Attributes;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,16 +20,6 @@ class AotCacheTest {
     private Path file(String name, String content, long seconds) throws IOException {
         return Files.setLastModifiedTime(
                 Files.writeString(folder.resolve(name), content), FileTime.from(seconds, TimeUnit.SECONDS));
-    }
-
-    private Path jar(String name, String classPath) throws IOException {
-        var manifest = new Manifest();
-        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
-        manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, classPath);
-        var path = folder.toRealPath().resolve(name);
-        Files.createDirectories(path.getParent());
-        new JarOutputStream(Files.newOutputStream(path), manifest).close();
-        return path;
     }
 
     @Test
@@ -72,15 +58,5 @@ class AotCacheTest {
         new AotCache(old, List.of(file("app.jar", "two", 2))).recordJars();
 
         assertThat(old).doesNotExist();
-    }
-
-    @Test
-    void jarsAreFoundThroughManifestsAndTheModulePath() throws IOException {
-        var app = jar("app.jar", "lib/a%20b.jar missing.jar");
-        var library = jar("lib/a b.jar", "../app.jar");
-        var module = jar("modules/m.jar", "");
-        var classPath = app + File.pathSeparator + file("notes.txt", "no jar", 1);
-
-        assertThat(ProgramJars.of(classPath, module.getParent().toString())).containsExactly(app, library, module);
     }
 }

@@ -107,12 +107,20 @@ public sealed interface GroupRequest extends Envelope {
     /**
      * The answer to a {@link Claim}.
      *
-     * @param logIndex the last entry that the member has applied completely
+     * @param logIndex the last entry that the member has applied completely, and whose replies need no confirmation
      * @param checksums those that the claim has asked for, as far as the member has them
      * @param hasDiverged whether it does not serve because it differs from others
+     * @param hasNewCode whether it has last served with other code
+     * @param remembersReplies whether the lack of a checksum proves that it has given no reply
      */
     @SuppressWarnings("ArrayRecordComponent") // The array belongs to this message, and messages are not compared.
-    record Testimony(long logIndex, byte[] checksums, boolean isServing, boolean hasDiverged) {}
+    record Testimony(
+            long logIndex,
+            byte[] checksums,
+            boolean isServing,
+            boolean hasDiverged,
+            boolean hasNewCode,
+            boolean remembersReplies) {}
 
     /**
      * The reply to {@link AskState}.

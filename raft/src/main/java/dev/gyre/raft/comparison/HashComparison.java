@@ -17,6 +17,7 @@ import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.engine.Checksum;
 import dev.gyre.raft.engine.Engine;
 import dev.gyre.raft.engine.ReplyLog;
+import dev.gyre.raft.engine.RunRecord;
 import dev.gyre.raft.engine.State;
 import dev.gyre.raft.group.GroupInternals;
 import dev.gyre.raft.group.Promises;
@@ -31,6 +32,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.DoubleConsumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -45,7 +47,7 @@ import org.slf4j.Logger;
  * {@link Quarantine}. Both kinds of checksum have a <em>key</em>: the index of the entry for replies, and its negation for a state.
  *
  * <p>A member that has just started may run another program. So before its first read, it compares all replies of which it has no record
- * with those of all others.
+ * with those of all others. If none has one either, the {@link ReplayGate} decides.
  */
 public final class HashComparison {
     private static final Logger log = SafeLogger.of(HashComparison.class);
@@ -79,6 +81,7 @@ public final class HashComparison {
     private final ComparedMember member;
     private final Witnesses witnesses;
     private final Quarantine quarantine;
+    private final Optional<ReplayGate> gate;
     private final String name;
     private final ComparedMember.Traits traits;
     private final SimulationHooks hooks;
@@ -125,6 +128,7 @@ public final class HashComparison {
         replies = engine.replies();
         witnesses = new Witnesses(node, raft, admin.peers());
         quarantine = new Quarantine(node, raft, engine, admin.peers(), member);
+        gate = engine.run().map(run -> new ReplayGate(node, internals, replies, run, witnesses));
         var group = internals.options().group();
         name = "the state's hash of " + group + " in version " + traits.version();
         hooks = SimulationHooks.of(node);
@@ -143,6 +147,7 @@ public final class HashComparison {
             hasStarted = true;
             isUnproven = quarantine.resumeStored();
             pollIfNeeded();
+            scheduleBatch();
         }
     }
 
@@ -153,7 +158,8 @@ public final class HashComparison {
     }
 
     public List<Problem> problems() {
-        return failure.stream().toList();
+        return Stream.concat(failure.stream(), gate.flatMap(ReplayGate::refusal).stream())
+                .toList();
     }
 
     public void stop() {
@@ -242,7 +248,8 @@ public final class HashComparison {
 
     /** Takes note that entries have been applied, whose replies may have to be compared. */
     public void scheduleBatch() {
-        if (!isBatchPending && replies.hasUnchecked()) {
+        // A member with a folder does not wait for an entry, which could lose its only witness.
+        if (!isBatchPending && (replies.hasUnchecked() || (replies.isHeld() && gate.isPresent()))) {
             isBatchPending = true;
             batch.reset(Collections.min(List.of(BATCH_DELAY.multipliedBy(internals.groupsOfNode()), MAX_BATCH_DELAY)));
         }
@@ -279,34 +286,60 @@ public final class HashComparison {
         });
     }
 
-    /** Compares the checksums that this member has held since its start, and releases them unless it has to stop serving. */
+    /**
+     * Compares the checksums that this member has held since its start, and releases them unless it has to stop serving.
+     *
+     * @return a promise that fails while this member has to wait for a witness
+     */
     public Promise<?> confirmReplies() {
         if (confirmation.isDone() && engine.objection().isEmpty()) {
             var applied = new Promise<Boolean>();
-            confirmation = applied.then(done -> compareWithAll(witnesses.all(), 0))
-                    .then(compared -> disputes.isEmpty() ? Promise.of(compared) : poll.then(earlier -> poll()))
-                    .map(judged -> {
-                        if (isRunning() && engine.objection().isEmpty()) {
-                            replies.release();
-                        }
-                        return true;
-                    });
+            confirmation = applied.then(done -> {
+                        gate.ifPresent(ReplayGate::caughtUp);
+                        return compareWithAll(witnesses.all(), 0);
+                    })
+                    .then(compared -> disputes.isEmpty()
+                            ? Promise.of(compared)
+                            : poll.then(earlier -> poll()).map(judged -> compared.orThrow()))
+                    .then(compared -> release(compared.orThrow()));
             engine.update("wait for entries", () -> true, done -> applied.complete(new Outcome.Ok<>(done)));
         }
         return confirmation;
     }
 
-    private Promise<Boolean> compareWithAll(List<String> others, long after) {
+    private Promise<Census> compareWithAll(List<String> others, long after) {
         var checksums = replies.unchecked(after, MAX_BATCH);
-        if (checksums.isEmpty() || others.isEmpty() || !disputes.isEmpty() || !isComparing()) {
-            return Promises.ok(true);
+        if (checksums.isEmpty() || others.isEmpty() || !isComparing()) {
+            return Promises.ok(new Census(new TreeMap<>()));
         }
         return Promises.andThen(
                 ask(others, checksums),
-                census -> checksums.size() < MAX_BATCH
-                        ? Promises.ok(true)
-                        : compareWithAll(
-                                others.stream().filter(census::compares).toList(), checksums.lastKey()));
+                census -> replies.unchecked(checksums.lastKey(), 1).isEmpty()
+                                || checksums.size() < MAX_BATCH
+                                || !disputes.isEmpty()
+                        ? Promises.ok(census)
+                        : compareWithAll(List.copyOf(census.answers().keySet()), checksums.lastKey()));
+    }
+
+    private Promise<Boolean> release(Census census) {
+        if (!isFit()) {
+            return Promises.ok(false);
+        }
+        var obstacle = gate.flatMap(replay -> replay.obstacle(census));
+        if (obstacle.isPresent()) {
+            return Promises.unavailable(obstacle.get());
+        }
+        var recorded = engine.run().<Promise<?>>map(RunRecord::serve).orElseGet(() -> Promises.ok(true));
+        return recorded.map(durable -> {
+            if (isFit()) {
+                replies.release();
+            }
+            return true;
+        });
+    }
+
+    private boolean isFit() {
+        return isRunning() && engine.objection().isEmpty();
     }
 
     /** Takes note that the state has halted, because its replies differ from those that were given before. */
@@ -344,7 +377,14 @@ public final class HashComparison {
             pollIfNeeded();
         }
         boolean isServing = engine.objection().isEmpty() && !member.hasFailedCall();
-        return new Testimony(member.appliedIndex(), Checksum.encode(known), isServing, hasDiverged());
+        var run = engine.run().filter(record -> isRunning());
+        return new Testimony(
+                Math.min(member.appliedIndex(), replies.lastConfirmed()),
+                Checksum.encode(known),
+                isServing,
+                hasDiverged(),
+                run.filter(RunRecord::hasNewCode).isPresent(),
+                isServing && run.filter(RunRecord::remembersReplies).isPresent());
     }
 
     private boolean hasDiverged() {

@@ -17,6 +17,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** The other members of a group, which are asked for their checksums. */
 final class Witnesses {
@@ -47,6 +48,13 @@ final class Witnesses {
         /** Returns whether a member has answered that it differs from others. */
         boolean hasDiverged(String member) {
             return of(member).filter(Testimony::hasDiverged).isPresent();
+        }
+
+        /** Returns the members whose testimony meets a condition. */
+        List<String> testifying(Predicate<Testimony> condition) {
+            return answers.keySet().stream()
+                    .filter(member -> of(member).filter(condition).isPresent())
+                    .toList();
         }
 
         List<String> serving() {

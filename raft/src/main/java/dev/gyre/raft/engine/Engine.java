@@ -88,8 +88,11 @@ public final class Engine implements StateAdmin {
         /** Takes note that the state has halted, because its replies to an entry have changed. */
         void repliesChanged();
 
-        /** Compares the checksums that are {@linkplain ReplyLog#hold held}, before a read. The promise does not fail. */
+        /** Compares the checksums that are {@linkplain ReplyLog#hold held}, before a read, which fails if the promise does. */
         Promise<?> confirmReplies();
+
+        /** Returns the class of the application's state machine. */
+        Class<?> machineClass();
     }
 
     /**
@@ -104,6 +107,7 @@ public final class Engine implements StateAdmin {
     private final Driver driver;
     private final Optional<Path> scratch;
     private final ReplyLog replies;
+    private final Optional<RunRecord> run;
     private final RaftService<?> raft;
     private final GroupInternals internals;
     private final AdministeredGroup admin;
@@ -152,6 +156,7 @@ public final class Engine implements StateAdmin {
         replies = new ReplyLog(
                 () -> isDurable ? internals.files() : memory,
                 () -> raft.status().core().snapshot().last().index());
+        run = scratch.map(folder -> new RunRecord(internals::files, CodeChecksum.of(driver.machineClass())));
         holder = new StateHolder(state, quota, scratch);
         boolean isOnDisk = state instanceof State.OnDisk;
         // Whoever turns the quota off, or sets it above the budget, has taken charge of the heap.
@@ -204,6 +209,7 @@ public final class Engine implements StateAdmin {
         admin.manageState(this);
         raft.declareOwnState();
         internals.storeAtStopBy(persistence::savepoint);
+        internals.afterLastReply(this::recordStop);
     }
 
     /**
@@ -262,10 +268,8 @@ public final class Engine implements StateAdmin {
         var given = replies.get(index);
         // A member that has diverged has recorded wrong replies.
         boolean mustMatch = given.isPresent() && internals.results().stoppedBy().isEmpty();
-        // Only another member may know what the clients were told.
-        boolean needsWitness = given.isEmpty()
-                && index <= internals.recoveredIndex()
-                && raft.status().core().membership().all().size() > 1;
+        // Only another member may know what the clients were told, if any does.
+        boolean needsWitness = given.isEmpty() && replies.isHeld() && mayHaveBeenAnswered(index);
         var policy = internals.results().policy();
         Callable<Optional<Applied<T>>> checked = () -> {
             var result = holder.advanceTo(index) ? Optional.of(work.call()) : Optional.<Applied<T>>empty();
@@ -291,6 +295,12 @@ public final class Engine implements StateAdmin {
                     surveys.changed();
                     then.accept(isValid ? result.map(Applied::value) : Optional.empty());
                 });
+    }
+
+    private boolean mayHaveBeenAnswered(long index) {
+        return run.filter(RunRecord::hasNewCode).isPresent()
+                || (index <= internals.recoveredIndex()
+                        && raft.status().core().membership().all().size() > 1);
     }
 
     private static <T> boolean contradicts(Optional<Applied<T>> result, Optional<Checksum> given) {
@@ -438,6 +448,16 @@ public final class Engine implements StateAdmin {
     /** Returns the checksums of this member's replies. */
     public ReplyLog replies() {
         return replies;
+    }
+
+    /** Returns the record of the process that has last served, if this member has a folder. */
+    public Optional<RunRecord> run() {
+        return run;
+    }
+
+    private void recordStop() {
+        replies.flush();
+        run.ifPresent(RunRecord::stop);
     }
 
     private Problem repliesChanged(long index) {

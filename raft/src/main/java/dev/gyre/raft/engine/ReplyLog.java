@@ -60,6 +60,7 @@ public final class ReplyLog {
     private long firstHeld = NONE;
     private long firstUnchecked = NONE;
     private long lastAdded;
+    private long lastUnrecorded;
 
     /** @param storage is first called when the group is running */
     ReplyLog(Supplier<Storage> storage, LongSupplier snapshotIndex) {
@@ -99,6 +100,9 @@ public final class ReplyLog {
     /** Adds or replaces a checksum, and returns whether it is the first that waits for {@link #flush}. */
     boolean add(long index, Checksum checksum) {
         load();
+        if (isHeld && get(index).isEmpty()) {
+            lastUnrecorded = Math.max(lastUnrecorded, index);
+        }
         remember(index, checksum);
         firstUnchecked = Math.min(firstUnchecked, index);
         firstHeld = isHeld ? Math.min(firstHeld, index) : NONE;
@@ -154,6 +158,16 @@ public final class ReplyLog {
     /** Returns whether new checksums are held. Any thread may call this. */
     public boolean isHeld() {
         return isHeld;
+    }
+
+    /** Returns the last entry whose checksum has been held, and did not replace an earlier one, or 0. */
+    public long lastUnrecorded() {
+        return lastUnrecorded;
+    }
+
+    /** Returns the last entry before any whose checksum is held. */
+    public long lastConfirmed() {
+        return firstHeld - 1;
     }
 
     boolean holdsAny() {
@@ -248,6 +262,7 @@ public final class ReplyLog {
         generations.forEach(this::delete);
         pages.clear();
         unwritten.clear();
+        lastUnrecorded = 0;
         firstHeld = NONE;
         firstUnchecked = NONE;
     }

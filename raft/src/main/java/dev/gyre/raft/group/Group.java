@@ -174,6 +174,7 @@ public final class Group<E> implements JoiningReplica<E> {
     private Notice.LeadershipChanged leadership = new Notice.LeadershipChanged(RoleName.FOLLOWER, 0, Optional.empty());
     private Supplier<Optional<Problem>> nodeCheck = Optional::empty;
     private Supplier<Promise<?>> storeAtStop = this::askForLastSnapshot;
+    private Runnable afterLastReply = () -> {};
     private boolean isProbed;
 
     /** Whether the state may be wrong, so that this replica must not pass it on, and had better not lead. */
@@ -845,8 +846,15 @@ public final class Group<E> implements JoiningReplica<E> {
         storeAtStop = action;
     }
 
+    void afterLastReply(Runnable action) {
+        afterLastReply = action;
+    }
+
     /** Begins a snapshot of all that has been delivered, and returns the test of whether the stop need no longer wait for it. */
     public BooleanSupplier storeState() {
+        if (isRunning()) {
+            afterLastReply.run();
+        }
         long index = applyQueue.stateIndex();
         BooleanSupplier isCovered =
                 () -> !isRunning() || running().core.snapshot().last().index() >= index;

@@ -148,6 +148,11 @@ public final class GroupInternals {
         group.storeAtStopBy(action);
     }
 
+    /** Sets the action that runs when the node stops gracefully, after the last reply of this group. */
+    public void afterLastReply(Runnable action) {
+        group.afterLastReply(action);
+    }
+
     /** Sets whether this node sends no snapshots and lets the others lead, because its state may be wrong. */
     public void withholdState(boolean isWithheld) {
         group.withholdState(isWithheld);

@@ -239,6 +239,11 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
         }
 
         @Override
+        public Class<?> machineClass() {
+            return state.machine().getClass();
+        }
+
+        @Override
         public long appliedIndex() {
             return appliedIndex;
         }

@@ -32,6 +32,9 @@ public final class StoredLogs {
     /** The files with the checksums of a member's replies, which are deleted with the log too. */
     public static final List<String> REPLIES = List.of("raft-replies-a", "raft-replies-b");
 
+    /** The file that identifies the process which has last served, and is deleted with the log too. */
+    public static final String RUN = "raft-run";
+
     private static final String MARKER = "raft-deleted";
 
     /** Freeing space takes up to a second per gigabyte, so a larger file is first truncated in the background. */
@@ -86,6 +89,7 @@ public final class StoredLogs {
                     .filter(name -> LogFileNames.isOfLog(name)
                             || name.equals(FINDINGS)
                             || name.equals(NEW_FINDINGS)
+                            || name.equals(RUN)
                             || REPLIES.contains(name))
                     .toList();
             if (names.isEmpty() && !own.list().contains(MARKER)) {

@@ -135,8 +135,13 @@ public final class Member<C, R, S extends Machine<C, R>> {
         admin = host.administer(raft, options, this::ownProblems);
         var quota = new StateQuota(quotaBytes(node, storage, settings), storage.state()::measure, node::nowNanos);
         try {
-            engine =
-                    new Engine(group, raft, admin, storage.state(), quota, new Driver(node, storage.hashesSnapshots()));
+            engine = new Engine(
+                    group,
+                    raft,
+                    admin,
+                    storage.state(),
+                    quota,
+                    new Driver(node, program.type(), storage.hashesSnapshots()));
         } catch (IOException | RuntimeException e) {
             raft.internals().discardEvents(); // a log that was cut would otherwise stop the whole node
             throw e;
@@ -205,10 +210,12 @@ public final class Member<C, R, S extends Machine<C, R>> {
 
     private final class Driver implements Engine.Driver {
         private final NodeContext<?, Runnable> node;
+        private final Class<?> machineClass;
         private final boolean hashesSnapshots;
 
-        Driver(NodeContext<?, Runnable> node, boolean hashesSnapshots) {
+        Driver(NodeContext<?, Runnable> node, Class<?> machineClass, boolean hashesSnapshots) {
             this.node = node;
+            this.machineClass = machineClass;
             this.hashesSnapshots = hashesSnapshots;
         }
 
@@ -245,6 +252,11 @@ public final class Member<C, R, S extends Machine<C, R>> {
         @Override
         public Promise<?> confirmReplies() {
             return hashes.confirmReplies();
+        }
+
+        @Override
+        public Class<?> machineClass() {
+            return machineClass;
         }
     }
 

@@ -1,8 +1,9 @@
-package dev.gyre.net.training;
+package dev.gyre.core.library;
 
 import dev.gyre.core.log.SafeLogger;
 import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -13,16 +14,27 @@ import java.util.Set;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 import java.util.zip.ZipException;
 import org.slf4j.Logger;
 
-/** The jars whose classes an AOT cache can hold: those of the module path, the class path, and their manifests. */
-final class ProgramJars {
+/** The jars of a program: those of the module path, the class path, and their manifests. */
+public final class ProgramJars {
     private static final Logger log = SafeLogger.of(ProgramJars.class);
 
     private ProgramJars() {}
 
-    static List<Path> ofThisProcess() {
+    /** Returns the CRC32C of a file. */
+    public static long crcOf(Path file) throws IOException {
+        try (var in = new CheckedInputStream(Files.newInputStream(file), new CRC32C())) {
+            in.transferTo(OutputStream.nullOutputStream());
+            return in.getChecksum().getValue();
+        }
+    }
+
+    /** Returns the jars of this process. */
+    public static List<Path> ofThisProcess() {
         try {
             return of(System.getProperty("java.class.path", ""), System.getProperty("jdk.module.path", ""));
         } catch (IOException e) {
@@ -76,7 +88,11 @@ final class ProgramJars {
                 add(Path.of(uri), jars);
             }
         } catch (URISyntaxException | IllegalArgumentException e) {
-            log.warn("{} refers to {}, which cannot be compared with the AOT cache: {}", jar, reference, e.toString());
+            log.warn(
+                    "{} refers to {}, which is not a file, so its changes are not noticed: {}",
+                    jar,
+                    reference,
+                    e.toString());
         }
     }
 }
