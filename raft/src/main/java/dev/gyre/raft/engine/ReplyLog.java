@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The checksums of this member's replies by the index of their entry, with which a replay and other members are compared.
  *
  * <p>They are appended to a file before a reply leaves, and are never synced. So they outlast the process, but the latest may not
- * outlast a power loss. A record that is missing or damaged only spares its entry the comparison. Two files take turns: one is
+ * outlast a power loss, which the {@link RunRecord} shows. A damaged record counts as missing. Two files take turns: one is
  * emptied when a snapshot covers all its entries.
  *
  * <p>A member that has just started may run another program than the group. It can therefore <em>hold</em> its new checksums
