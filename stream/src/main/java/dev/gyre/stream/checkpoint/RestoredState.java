@@ -225,15 +225,6 @@ public final class RestoredState {
         keyGroups.markFromEarlierRun();
     }
 
-    /**
-     * Loads all key groups of {@code worker} into the operators.
-     *
-     * @throws PermanentFailure if some state is of another type than its operator's
-     */
-    public void open(List<KeyedStateOperator<?>> operators, Assignment assignment, int worker) {
-        openLater(operators, assignment, worker);
-        openSome(Long.MAX_VALUE);
-    }
 
     /** Queues the key groups of {@code worker} to be loaded into the operators by {@link #openSome}. */
     public void openLater(List<KeyedStateOperator<?>> operators, Assignment assignment, int worker) {

@@ -42,9 +42,6 @@ final class CalendarTimes {
         return KINDS.stream().map(Kind::type);
     }
 
-    static boolean has(Class<?> type) {
-        return kind(type) >= 0;
-    }
 
     private static int kind(Class<?> type) {
         for (int i = 0; i < KINDS.size(); i++) {

@@ -222,50 +222,7 @@ public final class Types {
         return shapes;
     }
 
-    /**
-     * Internal. Passes the values that {@code value} directly contains to {@code action}, except for nulls. Each has a
-     * label: the name of its component or field, {@code key} or {@code value} in a map or an entry, and otherwise
-     * {@code element}. A JSON tree and a value with a codec have no parts.
-     *
-     * @hidden
-     */
-    @Internal
-    public void forEachPart(Object value, BiConsumer<String, Object> action) {
-        BiConsumer<String, @Nullable Object> part = (label, content) -> {
-            if (content != null) {
-                action.accept(label, content);
-            }
-        };
-        var form = form(value.getClass());
-        switch (form == null ? RegisteredRecord.ofAny(value.getClass()).orElse(null) : form) {
-            case null -> forEachElement(value, part);
-            case RegisteredRecord record -> {
-                for (int i = 0; i < record.names().size(); i++) {
-                    part.accept(record.names().get(i), record.value(value, i));
-                }
-            }
-            case RegisteredBean bean -> {
-                for (int i = 0; i < bean.names().size(); i++) {
-                    part.accept(bean.names().get(i), bean.value(value, i));
-                }
-            }
-            default -> {}
-        }
-    }
 
-    private static void forEachElement(Object value, BiConsumer<String, @Nullable Object> part) {
-        switch (value) {
-            case Collection<?> elements -> elements.forEach(element -> part.accept("element", element));
-            case Object[] elements -> forEachElement(Arrays.asList(elements), part);
-            case Optional<?> optional -> part.accept("element", optional.orElse(null));
-            case Map<?, ?> map -> map.entrySet().forEach(entry -> forEachElement(entry, part));
-            case Map.Entry<?, ?> entry -> {
-                part.accept("key", entry.getKey());
-                part.accept("value", entry.getValue());
-            }
-            default -> {}
-        }
-    }
 
     /** Returns the number of registered types, not counting the built-in ones. */
     public int registered() {

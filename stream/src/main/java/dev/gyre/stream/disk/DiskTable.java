@@ -133,15 +133,7 @@ final class DiskTable extends DiskRows<DiskTable.Entry> implements StateTable {
         return size;
     }
 
-    @Override
-    public boolean isEmpty() {
-        return size == 0;
-    }
 
-    @Override
-    public long entryCount() {
-        return size;
-    }
 
     @Override
     public ValueFormat format() {

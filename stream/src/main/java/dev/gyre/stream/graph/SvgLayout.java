@@ -37,7 +37,6 @@ final class SvgLayout {
 
     /** A box, or a lane for an arrow through a column. */
     static final class Node {
-        final int box;
         final int column;
         final int height;
         final int width;
@@ -45,8 +44,8 @@ final class SvgLayout {
         int y;
         double preferredRank;
 
-        Node(int box, int column, int width, int height) {
-            this.box = box;
+        Node(int column, int width, int height) {
+            
             this.column = column;
             this.width = width;
             this.height = height;
@@ -73,7 +72,6 @@ final class SvgLayout {
         }
         for (var box : diagram.boxes()) {
             place(new Node(
-                    box.index(),
                     column[box.index()],
                     notes.map(each -> width(box, each)).orElse(width(box)),
                     height(box) + (notes.isPresent() ? FOOTER : 0)));
@@ -151,7 +149,7 @@ final class SvgLayout {
         var path = new ArrayList<Node>();
         path.add(nodes.get(arrow.from()));
         for (int column = nodes.get(arrow.from()).column + 1; column < nodes.get(arrow.to()).column; column++) {
-            path.add(place(new Node(-1, column, 0, LANE)));
+            path.add(place(new Node( column, 0, LANE)));
         }
         path.add(nodes.get(arrow.to()));
         links.add(new Link(arrow, path));

@@ -87,7 +87,7 @@ public final class HostedExchangeStage extends HostedStage {
         public void recordsProcessed(int edge, int sender, int records, BufferDebloater debloater) {}
 
         @Override
-        public void barrierAligned(long snapshot, Plan.StagePlan stage, long watermark, OperatorChain chain) {
+        public void barrierAligned(long snapshot, long watermark, OperatorChain chain) {
             throw notHosted("the barrier of snapshot " + snapshot);
         }
 

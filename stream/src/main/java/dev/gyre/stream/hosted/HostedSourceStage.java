@@ -60,7 +60,7 @@ public final class HostedSourceStage extends HostedStage {
             Plan whole, Plan.StagePlan plan, Types types, Site site, Sender sender, LongSupplier wallClock) {
         super(whole, plan, site, sender);
         this.head = chain().heads().getFirst();
-        this.output = chain().sourceOutput(plan);
+        this.output = chain().sourceOutput();
         this.stampers = chain().stampers();
         this.arrivals = new ArrivalClock(wallClock);
         stampers.forEach(stamper -> stamper.setClock(arrivals));

@@ -141,15 +141,6 @@ public final class KeyRange {
         return upper.map(Bound::key);
     }
 
-    /**
-     * Internal. Returns whether {@code key} is within the bounds.
-     *
-     * @hidden
-     */
-    @Internal
-    public boolean contains(Object key) {
-        return contains(key, SortKeys::compare);
-    }
 
     /**
      * Internal. Returns whether {@code key} is within the bounds, in the order of a job's keys.

@@ -338,7 +338,7 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
     }
 
     void passBarrier(Item.Barrier barrier) {
-        listener.barrierAligned(barrier.snapshot(), plan, intake.frontierBeforeEnd(), chain);
+        listener.barrierAligned(barrier.snapshot(), intake.frontierBeforeEnd(), chain);
         broadcast(barrier);
     }
 

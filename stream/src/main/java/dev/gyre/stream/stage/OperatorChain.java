@@ -244,7 +244,7 @@ public record OperatorChain(
     }
 
     /** Returns the output to which the source's partitions emit records. */
-    public AbstractSourceOutput sourceOutput(Plan.StagePlan stage) {
+    public AbstractSourceOutput sourceOutput() {
         return (AbstractSourceOutput) SpecialisedClass.of(SourceOutput.class).create(Void.class, heads.getFirst());
     }
 

@@ -91,16 +91,6 @@ public final class PartitionReaders {
         }
     }
 
-    /** Creates readers whose partitions are paused by the chain's watermark generators. */
-    PartitionReaders(
-            String name,
-            Source<?> source,
-            AbstractSourceOutput output,
-            Consumer<String> onFinished,
-            OperatorChain chain,
-            PartitionTimes times) {
-        this(name, source, output, onFinished, chain, times, chain::isPaused);
-    }
 
     /** Creates readers that do not poll a partition while {@code isPaused} holds for its name. */
     @SuppressWarnings("unchecked") // the graph was built with matching types

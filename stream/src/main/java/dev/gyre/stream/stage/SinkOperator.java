@@ -89,15 +89,7 @@ public final class SinkOperator extends Terminal {
         return named.statusFinding().map(SinkFinding::records).orElse(0L);
     }
 
-    /** Counts records that were passed to the {@linkplain #unwrapped writer} directly. */
-    void addWritten(int records) {
-        written += records;
-    }
 
-    /** Returns the writer as the sink created it. */
-    Sink.Writer<Object> unwrapped() {
-        return writer;
-    }
 
     @Override
     public void record(Object key, int hash, Object value, long time) {
@@ -109,11 +101,7 @@ public final class SinkOperator extends Terminal {
         }
     }
 
-    @Override
-    public void watermark(long time) {}
 
-    @Override
-    public void idle() {}
 
     @Override
     public void end() {

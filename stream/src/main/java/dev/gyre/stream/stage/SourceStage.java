@@ -1,5 +1,6 @@
 package dev.gyre.stream.stage;
 
+import java.util.function.Consumer;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.exchange.Item;
@@ -71,9 +72,9 @@ public final class SourceStage extends Stage {
         this.listener = listener;
         this.times = times;
         this.stampers = chain.stampers();
-        this.output = chain.sourceOutput(plan);
-        this.partitions = new PartitionReaders(
-                name, source, output, finished -> listener.partitionFinished(name, finished), chain, times);
+        this.output = chain.sourceOutput();
+        Consumer<String> onFinished = partition -> listener.partitionFinished(name, partition);
+this.partitions = new PartitionReaders(name, source, output, onFinished, chain, times, chain::isPaused);
         partitions.setFeedsState(StageTraits.feedsState(plan.root()));
     }
 

@@ -21,7 +21,7 @@ public interface StageListener {
      * Called when a barrier has arrived on all inputs of an exchange stage, before it is passed on. The chain's state
      * at this moment belongs to the snapshot.
      */
-    void barrierAligned(long snapshot, Plan.StagePlan stage, long watermark, OperatorChain chain);
+    void barrierAligned(long snapshot, long watermark, OperatorChain chain);
 
     /** Called when a source partition has been read to its end. */
     void partitionFinished(String source, String partition);

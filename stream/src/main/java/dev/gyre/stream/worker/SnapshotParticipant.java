@@ -120,7 +120,7 @@ final class SnapshotParticipant {
     }
 
     /** Adds a stage to the snapshot whose barrier has just passed it. */
-    void barrierAligned(long snapshot, Plan.StagePlan stage, long watermark, OperatorChain chain) {
+    void barrierAligned(long snapshot, long watermark, OperatorChain chain) {
         ongoing(snapshot).ifPresent(part -> {
             part.addWatermark(chain, watermark);
             addStage(part, chain);
