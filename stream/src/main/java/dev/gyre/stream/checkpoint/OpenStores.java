@@ -77,10 +77,6 @@ final class OpenStores {
             return missing();
         }
 
-        @Override
-        public Promise<byte[]> get(String name) {
-            return missing();
-        }
 
         @Override
         public Promise<byte[]> read(String name, long offset, int length) {

@@ -346,10 +346,6 @@ public final class SnapshotRouter implements SnapshotStore {
         return running().find(name);
     }
 
-    @Override
-    public Promise<byte[]> get(String name) {
-        return reading(name, store -> store.get(name));
-    }
 
     @Override
     public Promise<byte[]> read(String name, long offset, int length) {

@@ -172,11 +172,6 @@ public final class BucketSnapshots implements SnapshotStore {
         return folder.filter(own -> own.kind() == kind).isPresent();
     }
 
-    @Override
-    public Promise<byte[]> get(String name) {
-        Storage.checkName(name);
-        return request(own -> own.get(name).orElseThrow(() -> missing(name)).bytes());
-    }
 
     @Override
     public Promise<byte[]> read(String name, long offset, int length) {

@@ -92,10 +92,6 @@ public final class MemorySnapshots {
         return StoreOutcomeFactory.ok(new SnapshotStore.Stored(name, sums.size()));
     }
 
-    private synchronized Outcome<byte[]> get(String name) {
-        var object = objects.get(name);
-        return object == null ? Outcome.of(StoreOutcomeFactory.missing(name)) : read(name, 0, object.bytes.length);
-    }
 
     private synchronized Outcome<byte[]> read(String name, long offset, int length) {
         var object = objects.get(name);
@@ -142,10 +138,6 @@ public final class MemorySnapshots {
             return done(MemorySnapshots.this.put(name, content));
         }
 
-        @Override
-        public Promise<byte[]> get(String name) {
-            return done(MemorySnapshots.this.get(name));
-        }
 
         @Override
         public Promise<byte[]> read(String name, long offset, int length) {

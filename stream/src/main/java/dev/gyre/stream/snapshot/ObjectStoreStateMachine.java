@@ -185,28 +185,20 @@ final class ObjectStoreStateMachine {
 
     // ---- reading
 
-    Outcome<byte[]> get(String name) {
-        var object = sealed.get(name);
-        return object == null ? Outcome.of(StoreOutcomeFactory.missing(name)) : part(object, 0, (int) object.size());
-    }
 
     Outcome<byte[]> read(String name, long offset, int length) {
         var object = sealed.get(name);
         if (object == null) {
             return Outcome.of(StoreOutcomeFactory.missing(name));
         }
-        return offset > object.size() - length
-                ? StoreOutcomeFactory.tooShort(name, object.size(), offset, length)
-                : part(object, offset, length);
+        if (offset > object.size() - length) {
+return StoreOutcomeFactory.tooShort(name, object.size(), offset, length);
+}
+var bytes = new byte[length];
+long damage = object.read(offset, bytes);
+return damage < 0 ? StoreOutcomeFactory.ok(bytes) : Outcome.of(StoreOutcomeFactory.damaged(name, damage, "checksum mismatch in a chunk"));
     }
 
-    private static Outcome<byte[]> part(ChunkedSnapshotObject object, long offset, int length) {
-        var bytes = new byte[length];
-        long damage = object.read(offset, bytes);
-        return damage < 0
-                ? StoreOutcomeFactory.ok(bytes)
-                : Outcome.of(StoreOutcomeFactory.damaged(object.name(), damage, "checksum mismatch in a chunk"));
-    }
 
     List<String> names() {
         return List.copyOf(sealed.navigableKeySet());

@@ -253,12 +253,6 @@ public final class ReplicatedSnapshots implements SnapshotStore {
         return host.node.random().nextLong() | Long.MIN_VALUE;
     }
 
-    /** @hidden */
-    @Override
-    @Internal
-    public Promise<byte[]> get(String name) {
-        return reading(() -> table.get(name));
-    }
 
     /** @hidden */
     @Override

@@ -82,18 +82,12 @@ public interface SnapshotStore {
         return Promise.of(new Outcome.Ok<>(name));
     }
 
-    /**
-     * Reads and verifies a whole object.
-     *
-     * @return a promise of the bytes. It fails with {@link #DAMAGED} if they are corrupt, and with
-     *     {@link ErrorCode#KEY_DOES_NOT_EXIST} if there is no such object.
-     */
-    Promise<byte[]> get(String name);
 
     /**
      * Reads and verifies {@code length} bytes of an object, starting at {@code offset}.
      *
-     * @return a promise of the bytes. It fails like that of {@link #get}, and with
+     * @return a promise of the bytes. It fails with {@link #DAMAGED} if they are corrupt, with
+     *     {@link ErrorCode#KEY_DOES_NOT_EXIST} if there is no such object, and with
      *     {@link ErrorCode#PRECONDITION_FAILED} if the range extends beyond the object.
      * @throws IllegalArgumentException if {@code offset} or {@code length} is negative
      */
@@ -101,7 +95,7 @@ public interface SnapshotStore {
 
     /**
      * Returns a promise of whether an object extends beyond {@code offset}. The default implementation reads that byte, and
-     * fails like {@link #get}.
+     * fails like {@link #read}.
      */
     default Promise<Boolean> hasByteAt(String name, long offset) {
         return read(name, offset, 1)

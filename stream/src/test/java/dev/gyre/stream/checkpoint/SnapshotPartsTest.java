@@ -73,10 +73,6 @@ class SnapshotPartsTest {
             return memory.put(name, content);
         }
 
-        @Override
-        public Promise<byte[]> get(String name) {
-            return memory.get(name);
-        }
 
         @Override
         public Promise<byte[]> read(String name, long offset, int length) {

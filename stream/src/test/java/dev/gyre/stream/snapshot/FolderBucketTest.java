@@ -200,7 +200,7 @@ class FolderBucketTest {
                 .isTrue();
 
         assertThat(Files.isSameFile(local, parent.resolve("restored"))).isTrue();
-        assertThat(loop.await(store.get(name)).orThrow()).isEqualTo(random(10));
+        assertThat(loop.await(store.read(name, 0, 10)).orThrow()).isEqualTo(random(10));
     }
 
     @Test
@@ -232,7 +232,7 @@ class FolderBucketTest {
 
     private void checkRefused(Path file, byte[] bytes) throws IOException {
         Files.write(file, bytes);
-        var outcome = loop.await(store().get("a"));
+        var outcome = loop.await(store().read("a", 0, 1));
         assertThat(outcome).isInstanceOf(Outcome.Failed.class);
         assertThat(error(outcome).code()).isEqualTo(SnapshotStore.DAMAGED);
         assertThat(error(outcome).text()).startsWith(file.toString());

@@ -33,7 +33,7 @@ class ReplicatedSnapshotsTest {
     void everyNodeHasWhatOneHasPut() {
         put("a", 10_000);
         for (var node : List.of("n0", "n1", "n2", "n3")) {
-            assertThat(loop.await(loop.store(node).get("a")).orThrow()).isEqualTo(random(10_000));
+            assertThat(loop.await(loop.store(node).read("a", 0, 10_000)).orThrow()).isEqualTo(random(10_000));
         }
     }
 
@@ -67,7 +67,7 @@ class ReplicatedSnapshotsTest {
         var second = loop.store("n0").put("a", content(random(50_001)));
         boolean isFirst = loop.await(first) instanceof Outcome.Ok;
         assertThat(loop.await(second) instanceof Outcome.Ok).isNotEqualTo(isFirst);
-        assertThat(loop.await(store.get("a")).orThrow()).hasSize(isFirst ? 50_000 : 50_001);
+        assertThat(loop.await(store.hasByteAt("a", 50_000)).orThrow()).isNotEqualTo(isFirst);
         loop.pass(Duration.ofSeconds(1));
         assertThat(loop.host("n0").table().open()).isEmpty();
     }
@@ -114,7 +114,7 @@ class ReplicatedSnapshotsTest {
 
         cluster.await(put).orThrow();
         cluster.pass(TWO_SWEEPS);
-        assertThat(cluster.await(cluster.store("n0").get("a")).orThrow()).isEqualTo(random(300));
+        assertThat(cluster.await(cluster.store("n0").read("a", 0, 300)).orThrow()).isEqualTo(random(300));
     }
 
     @Test
@@ -143,7 +143,7 @@ class ReplicatedSnapshotsTest {
         loop.node("n3").crash();
         loop.node("n3").start();
         assertThat(loop.await(loop.store("n3").list()).orThrow()).hasSize(5);
-        assertThat(loop.await(loop.store("n3").get("object-57")).orThrow()).isEqualTo(random(20_057));
+        assertThat(loop.await(loop.store("n3").read("object-57", 0, 20_057)).orThrow()).isEqualTo(random(20_057));
         for (var object : loop.host("n3").table().sealed()) {
             for (var piece : object.chunks()) {
                 assertThat(Objects.requireNonNull(piece).array().length).isLessThan(SMALL.chunkBytes() + 100);
@@ -157,10 +157,10 @@ class ReplicatedSnapshotsTest {
         loop.node("n0").crash();
         loop.node("n1").crash();
         assertThat(loop.await(store.put("b", content(random(10))))).isNotInstanceOf(Outcome.Ok.class);
-        assertThat(error(loop.await(store.get("a"))).code()).isEqualTo(ErrorCode.TEMPORARILY_UNAVAILABLE);
+        assertThat(error(loop.await(store.read("a", 0, 10))).code()).isEqualTo(ErrorCode.TEMPORARILY_UNAVAILABLE);
         loop.node("n0").start();
         loop.pass(TWO_SWEEPS);
-        assertThat(loop.await(store.get("a")).orThrow()).isEqualTo(random(10));
+        assertThat(loop.await(store.read("a", 0, 10)).orThrow()).isEqualTo(random(10));
     }
 
     @Test

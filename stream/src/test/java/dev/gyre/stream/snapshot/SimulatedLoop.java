@@ -115,10 +115,6 @@ final class SimulatedLoop extends SnapshotStoreTest.Loop {
                 return ask(store -> store.put(name, content));
             }
 
-            @Override
-            public Promise<byte[]> get(String name) {
-                return ask(store -> store.get(name));
-            }
 
             @Override
             public Promise<byte[]> read(String name, long offset, int length) {

@@ -129,7 +129,7 @@ class SnapshotStoreTest {
                 var name = "object-" + length;
                 assertThat(loop.await(store.put(name, content(bytes, length / 3, length / 2))))
                         .isEqualTo(new Outcome.Ok<>(new SnapshotStore.Stored(name, length)));
-                assertThat(loop.await(store.get(name)).orThrow()).isEqualTo(bytes);
+                assertThat(loop.await(store.read(name, 0, length)).orThrow()).isEqualTo(bytes);
                 for (int from = 0; from <= length; from += Math.max(1, length / 7)) {
                     int to = Math.min(length, from + length / 3);
                     assertThat(loop.await(store.read(name, from, to - from)).orThrow())
@@ -152,7 +152,7 @@ class SnapshotStoreTest {
             }
             assertThat(loop.await(store.list()).orThrow()).isEmpty();
             assertThat(loop.await(writing.finish()).orThrow()).isEqualTo(new SnapshotStore.Stored("a", bytes.length));
-            assertThat(loop.await(store.get("a")).orThrow()).isEqualTo(bytes);
+            assertThat(loop.await(store.read("a", 0, bytes.length)).orThrow()).isEqualTo(bytes);
             assertThat(loop.await(store.find("a")).orThrow()).isEqualTo("a");
             assertThatThrownBy(() -> store.write(".hidden")).isInstanceOf(IllegalArgumentException.class);
         });
@@ -167,7 +167,7 @@ class SnapshotStoreTest {
             loop.drain();
             assertThat(loop.await(store.list()).orThrow()).isEmpty();
             loop.await(store.put("a", content(random(10)))).orThrow();
-            assertThat(loop.await(store.get("a")).orThrow()).isEqualTo(random(10));
+            assertThat(loop.await(store.read("a", 0, 10)).orThrow()).isEqualTo(random(10));
         });
     }
 
@@ -178,7 +178,7 @@ class SnapshotStoreTest {
             var second = error(loop.await(store.put("a", content(random(11)))));
             assertThat(second.code()).isEqualTo(ErrorCode.KEY_ALREADY_EXISTS);
             assertThat(error(loop.await(store.write("a").finish())).code()).isEqualTo(ErrorCode.KEY_ALREADY_EXISTS);
-            assertThat(loop.await(store.get("a")).orThrow()).isEqualTo(random(10));
+            assertThat(loop.await(store.read("a", 0, 10)).orThrow()).isEqualTo(random(10));
             assertThatThrownBy(() -> store.put(".hidden", List.of())).isInstanceOf(IllegalArgumentException.class);
         });
     }
@@ -193,7 +193,7 @@ class SnapshotStoreTest {
             assertThat(loop.await(store.delete("b")).orThrow()).isEqualTo(new SnapshotStore.Deleted("b"));
             assertThat(loop.await(store.delete("b")).orThrow()).isEqualTo(new SnapshotStore.Deleted("b"));
             assertThat(loop.await(store.list()).orThrow()).containsExactly("a", "c");
-            assertThat(error(loop.await(store.get("b"))).code()).isEqualTo(ErrorCode.KEY_DOES_NOT_EXIST);
+            assertThat(error(loop.await(store.read("b", 0, 1))).code()).isEqualTo(ErrorCode.KEY_DOES_NOT_EXIST);
         });
     }
 
@@ -237,7 +237,7 @@ class SnapshotStoreTest {
         var store = memory.store(loop);
         loop.await(store.put("a", content(random(3 * BlockChecksums.BLOCK)))).orThrow();
         memory.damage("a", (BlockChecksums.BLOCK + 5L) * 8);
-        var error = error(loop.await(store.get("a")));
+        var error = error(loop.await(store.read("a", 0, 3 * BlockChecksums.BLOCK)));
         assertThat(error.code()).isEqualTo(SnapshotStore.DAMAGED);
         assertThat(error.text()).isEqualTo("a is damaged at offset 16384: checksum mismatch in a block");
         assertThat(loop.await(store.read("a", 0, 100)).orThrow()).hasSize(100);
@@ -269,7 +269,7 @@ class SnapshotStoreTest {
         var store = new BucketSnapshots(location, loop);
         assertThat(loop.await(store.list()).orThrow()).hasSize(81);
         assertThat(won).hasSize(1);
-        assertThat(loop.await(store.get("shared")).orThrow())
+        assertThat(loop.await(store.read("shared", 0, 1)).orThrow())
                 .containsExactly(won.remove().byteValue());
     }
 }

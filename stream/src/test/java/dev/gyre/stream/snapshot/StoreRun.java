@@ -226,7 +226,7 @@ final class StoreRun {
     }
 
     private void get(SimulatedClient<Call> client, String node, String name) {
-        reads(client, node, name, store -> store.get(name), bytes -> bytes);
+        part(client, node, name, 0, known(name).size);
     }
 
     private void part(SimulatedClient<Call> client, String node, String name, int offset, int length) {
