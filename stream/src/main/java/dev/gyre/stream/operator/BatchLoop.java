@@ -30,7 +30,7 @@ public interface BatchLoop {
                     head.record(key, batch.hashes[i], batch.values[i], batch.times[i]);
                 }
             } catch (Exception | Error e) {
-                throw RecordFailure.inStage(batch.values[i], e);
+                throw RecordFailure.of(null, batch.values[i], e, true);
             }
         }
     }

@@ -24,20 +24,19 @@ import java.util.stream.Stream;
  * sent past the guarded operator as a {@link Failed}. In the second case the stream forks into a {@link SuccessBranch}
  * and a {@link FailureBranch}.
  */
-public final class FailedRecordSkipper extends Operator implements NoticeSource {
+public final class FailedRecordSkipper extends FailureGuard {
     private final Operator downstream;
     private final boolean guardsSink;
-    private final FailureCount failures;
 
     /** The wrapper that marks a failed record until it reaches the {@link FailureBranch}. */
     record Failed(FailedRecord<Object> record) {}
 
     private FailedRecordSkipper(
             Operator guarded, Operator downstream, boolean guardsSink, boolean diverts, FailureShare share) {
-        super(guarded);
+        super(guarded, diverts, share);
         this.downstream = downstream;
         this.guardsSink = guardsSink;
-        this.failures = new FailureCount(diverts, share);
+        
     }
 
     /**
@@ -74,7 +73,7 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
 
     @Override
     public void record(Object key, int hash, Object value, long time) {
-        failures.share.add(1);
+        share.add(1);
         try {
             next.record(key, hash, value, time);
         } catch (RecordFailure failure) {
@@ -93,8 +92,8 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
             throw RecordFailure.attributedTo(this, failure);
         }
         var failed = new FailedRecord<>(failure.record(), failure.thrown());
-        failures.add(failed);
-        if (failures.diverts) {
+        countFailure(failed);
+        if (diverts) {
             downstream.record(key, hash, new Failed(failed), time);
         }
     }
@@ -110,25 +109,12 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
                 || PermanentFailure.in(thrown).isPresent();
     }
 
-    @Override
-    public void end() {
-        failures.share.end();
-        next.end();
-    }
 
-    @Override
-    public Optional<Notice> notice() {
-        return failures.notice();
-    }
 
-    @Override
-    public List<Notice> notices() {
-        return failures.notices();
-    }
 
     @Override
     public long recordsOut(long recordsIn) {
-        return (guardsSink ? recordsIn : next.recordsOut(recordsIn - failures.count)) + failures.diverted();
+        return (guardsSink ? recordsIn : next.recordsOut(recordsIn - failedRecords())) + divertedRecords();
     }
 
     @Override
@@ -136,121 +122,55 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
         return guardsSink ? 0 : next.lateRecords();
     }
 
-    @Override
-    public long failedRecords() {
-        return failures.count;
-    }
 
     @Override
     public long currentWatermark(long inputWatermark) {
         return guardsSink ? inputWatermark : next.currentWatermark(inputWatermark);
     }
 
-    /** The number of failed records and the reason for the last one, for the job's status. */
-    private static final class FailureCount {
-        /** The most characters of a failure's description, which has room for a path and a reason. */
-        private static final int MAX_REASON = 400;
-
-        final boolean diverts;
-        final FailureShare share;
-        private long count;
-        private String last = "";
-
-        FailureCount(boolean diverts, FailureShare share) {
-            this.share = share;
-            this.diverts = diverts;
-        }
-
-        void add(FailedRecord<Object> failed) {
-            count++;
-            var origin = failed.record() instanceof RawRecord input ? input.origin() + ": " : "";
-            last = DisplayText.of(origin + FailureText.of(failed.exception()), MAX_REASON);
-            share.fail(last);
-        }
-
-        List<Notice> notices() {
-            return Stream.concat(notice().stream(), share.excess().map(excess -> new Notice(0, excess)).stream())
-                    .toList();
-        }
-
-        long diverted() {
-            return diverts ? count : 0;
-        }
-
-        Optional<Notice> notice() {
-            var code = diverts ? OperatorProblem.FAILED_RECORDS_DIVERTED : OperatorProblem.FAILED_RECORDS_SKIPPED;
-            return count == 0
-                    ? Optional.empty()
-                    : Optional.of(new Notice(
-                            count,
-                            code.problem((diverts ? "failed and were diverted" : "failed and were skipped")
-                                    + ", most recently " + last)));
-        }
-    }
 
     /**
      * The guard for a join, which follows the join instead of preceding it. One record can produce many pairs, so the
      * join function is wrapped to return a {@link Failed} for each failing pair, and this operator counts those. Lookups and process functions, whose records may fail long after they have entered, use it too.
      */
-    public static final class JoinFilter extends Operator implements NoticeSource {
-        private final FailureCount failures;
+    public static final class JoinFilter extends FailureGuard {
 
         public JoinFilter(Operator next, boolean diverts, FailureShare share) {
-            super(next);
-            this.failures = new FailureCount(diverts, share);
+            super(next, diverts, share);
         }
 
         @Override
         public void record(Object key, int hash, Object value, long time) {
-            failures.share.add(1);
+            share.add(1);
             if (value instanceof Failed(var failed)) {
-                failures.add(failed);
-                if (!failures.diverts) {
+                countFailure(failed);
+                if (!diverts) {
                     return;
                 }
             }
             next.record(key, hash, value, time);
         }
 
-        @Override
-        public void end() {
-            failures.share.end();
-            next.end();
-        }
 
-        @Override
-        public Optional<Notice> notice() {
-            return failures.notice();
-        }
 
-        @Override
-        public List<Notice> notices() {
-            return failures.notices();
-        }
 
         @Override
         public long recordsOut(long recordsIn) {
-            return recordsIn - failures.count + failures.diverted();
+            return recordsIn - failedRecords() + divertedRecords();
         }
 
-        @Override
-        public long failedRecords() {
-            return failures.count;
-        }
     }
 
     /** The guard for a source, which directly follows it and takes the input that it rejects. */
-    public static final class SourceGuard extends Operator implements NoticeSource {
-        private final FailureCount failures;
+    public static final class SourceGuard extends FailureGuard {
 
         public SourceGuard(Operator next, boolean diverts, FailureShare share) {
-            super(next);
-            this.failures = new FailureCount(diverts, share);
+            super(next, diverts, share);
         }
 
         @Override
         public void record(Object key, int hash, Object value, long time) {
-            failures.share.add(1);
+            share.add(1);
             next.record(key, hash, value, time);
         }
 
@@ -260,38 +180,21 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
                 throw RecordFailure.of(this, input, cause);
             }
             var failed = new FailedRecord<Object>(input, cause);
-            failures.share.add(1);
-            failures.add(failed);
-            if (failures.diverts) {
+            share.add(1);
+            countFailure(failed);
+            if (diverts) {
                 next.record(NO_KEY, 0, new Failed(failed), NO_TIME);
             }
         }
 
-        @Override
-        public void end() {
-            failures.share.end();
-            next.end();
-        }
 
-        @Override
-        public Optional<Notice> notice() {
-            return failures.notice();
-        }
 
-        @Override
-        public List<Notice> notices() {
-            return failures.notices();
-        }
 
         @Override
         public long recordsOut(long recordsIn) {
-            return recordsIn + failures.diverted();
+            return recordsIn + divertedRecords();
         }
 
-        @Override
-        public long failedRecords() {
-            return failures.count;
-        }
     }
 
     /** The branch that passes on only the records that have not failed. */

@@ -17,9 +17,6 @@ public final class RecordFailure extends RuntimeException {
     private final boolean isSkippable;
     private @Nullable String origin;
 
-    private RecordFailure(@Nullable Operator operator, Object record, boolean isFromGuardedFunction, Throwable cause) {
-        this(operator, record, isFromGuardedFunction, true, cause);
-    }
 
     private RecordFailure(
             @Nullable Operator operator,
@@ -39,7 +36,7 @@ public final class RecordFailure extends RuntimeException {
      * a downstream operator that the function emitted to.
      */
     public static RecordFailure of(Operator operator, Object record, Throwable thrown) {
-        return thrown instanceof RecordFailure known ? known : new RecordFailure(operator, record, false, thrown);
+        return of(operator, record, thrown, true);
     }
 
     /**
@@ -54,17 +51,13 @@ public final class RecordFailure extends RuntimeException {
                 : new RecordFailure(operator, record, false, isSkippable, thrown);
     }
 
-    /** Wraps an exception from an unknown operator, for the record that was fed into the stage. */
-    static RecordFailure inStage(Object record, Throwable thrown) {
-        return thrown instanceof RecordFailure known ? known : new RecordFailure(null, record, false, thrown);
-    }
 
     /**
      * Wraps an exception from a {@linkplain GuardedFunctions guarded function}, whose operator directly follows a
      * {@link FailedRecordSkipper}.
      */
     public static RecordFailure ofGuardedFunction(Object record, Throwable thrown) {
-        return new RecordFailure(null, record, true, thrown);
+        return new RecordFailure(null, record, true, true, thrown);
     }
 
     /**
@@ -72,7 +65,7 @@ public final class RecordFailure extends RuntimeException {
      * own.
      */
     static RecordFailure attributedTo(Operator operator, RecordFailure failure) {
-        return new RecordFailure(operator, failure.record, false, failure.thrown());
+        return new RecordFailure(operator, failure.record, false, true, failure.thrown());
     }
 
     /**

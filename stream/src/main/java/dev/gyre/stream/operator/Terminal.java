@@ -7,10 +7,6 @@ public abstract class Terminal extends Operator {
         super(null);
     }
 
-    /** Returns the exception to throw when writing {@code record} has failed. */
-    protected final RuntimeException failed(Object record, Throwable thrown) {
-        return RecordFailure.of(this, record, thrown);
-    }
 
     @Override
     public void watermark(long time) {}

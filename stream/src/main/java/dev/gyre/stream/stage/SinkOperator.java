@@ -1,5 +1,6 @@
 package dev.gyre.stream.stage;
 
+import dev.gyre.stream.operator.RecordFailure;
 import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
@@ -97,7 +98,7 @@ public final class SinkOperator extends Terminal {
             writer.write(value, time);
             written++;
         } catch (Exception | Error e) {
-            throw failed(value, e);
+            throw RecordFailure.of(this, value, e);
         }
     }
 
