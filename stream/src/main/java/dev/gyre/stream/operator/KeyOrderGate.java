@@ -212,92 +212,33 @@ public final class KeyOrderGate extends KeyedStateOperator<KeyOrderGate.Held> im
         }
     }
 
-    /** Returns the sink's writer in a wrapper through which this gate follows the snapshots. */
-    public Sink.Writer<Object> watch(Sink.Writer<Object> writer) {
-        return new WatchedWriter(writer);
+    /** Notes that the sink prepares a snapshot, which has all output of the previous owners of the groups that have moved here. */
+    public void sinkPrepares(long snapshot) {
+        Arrays.setAll(releasedBy, group -> Math.min(releasedBy[group], snapshot));
     }
 
-    private final class WatchedWriter implements Sink.Writer<Object> {
-        private final Sink.Writer<Object> writer;
-
-        WatchedWriter(Sink.Writer<Object> writer) {
-            this.writer = writer;
-        }
-
-        @Override
-        public Optional<Object> prepare(long snapshot) {
-            Arrays.setAll(releasedBy, group -> Math.min(releasedBy[group], snapshot));
-            return writer.prepare(snapshot);
-        }
-
-        @Override
-        public void committed(long snapshot) {
-            writer.committed(snapshot);
-            boolean opens = false;
-            for (int group = 0; group < releasedBy.length; group++) {
-                if (releasedBy[group] != OPEN && releasedBy[group] <= snapshot) {
-                    releasedBy[group] = OPEN;
-                    opens = true;
-                }
-            }
-            if (opens || hasBacklog) {
-                release();
-                writer.flush();
+    /** Passes on the records that have waited for the commit of a snapshot, and returns whether the sink has to be flushed. */
+    public boolean sinkCommitted(long snapshot) {
+        boolean releases = hasBacklog;
+        for (int group = 0; group < releasedBy.length; group++) {
+            if (releasedBy[group] != OPEN && releasedBy[group] <= snapshot) {
+                releasedBy[group] = OPEN;
+                releases = true;
             }
         }
-
-        @Override
-        public PendingOutput pendingOutput() {
-            if (heldBytes >= MAX_HELD_BYTES) {
-                return PendingOutput.FULL;
-            }
-            var pending = writer.pendingOutput();
-            return pending == PendingOutput.NONE && (heldBytes > 0 || hasBacklog) ? PendingOutput.SOME : pending;
+        if (releases) {
+            release();
         }
-
-        @Override
-        public void write(Object value, long time) {
-            writer.write(value, time);
-        }
-
-        @Override
-        public boolean isReady() {
-            return writer.isReady();
-        }
-
-        @Override
-        public Optional<SinkFinding> statusFinding() {
-            return writer.statusFinding();
-        }
-
-        @Override
-        public boolean hasArrived() {
-            return writer.hasArrived();
-        }
-
-        @Override
-        public void flush() {
-            writer.flush();
-        }
-
-        @Override
-        public void completeOutput() {
-            writer.completeOutput();
-        }
-
-        @Override
-        public void commit(Object prepared) {
-            writer.commit(prepared);
-        }
-
-        @Override
-        public boolean hasShown() {
-            return writer.hasShown();
-        }
-
-        @Override
-        public void close() {
-            writer.close();
-        }
+        return releases;
     }
+
+    /** Returns the sink's pending output, including the held records. */
+    public PendingOutput pendingOutput(Sink.Writer<Object> writer) {
+        if (heldBytes >= MAX_HELD_BYTES) {
+            return PendingOutput.FULL;
+        }
+        var pending = writer.pendingOutput();
+        return pending == PendingOutput.NONE && (heldBytes > 0 || hasBacklog) ? PendingOutput.SOME : pending;
+    }
+
 }

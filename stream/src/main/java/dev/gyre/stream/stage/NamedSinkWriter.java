@@ -1,5 +1,7 @@
 package dev.gyre.stream.stage;
 
+import dev.gyre.stream.operator.KeyOrderGate;
+import org.jspecify.annotations.Nullable;
 import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PendingOutput;
@@ -20,9 +22,16 @@ final class NamedSinkWriter implements Sink.Writer<Object> {
     /** The snapshot until whose commit this writer counts as full, or 0. */
     private long fullUntil;
 
+    private @Nullable KeyOrderGate gate;
+
     NamedSinkWriter(String sink, Sink.Writer<Object> writer) {
         this.sink = sink;
         this.writer = writer;
+    }
+
+    /** Lets the gate before the sink follow its snapshots. */
+    void setGate(KeyOrderGate before) {
+        gate = before;
     }
 
     /** Makes this writer count as {@linkplain PendingOutput#FULL full} until the next snapshot has been committed. */
@@ -42,7 +51,7 @@ final class NamedSinkWriter implements Sink.Writer<Object> {
 
     @Override
     public PendingOutput pendingOutput() {
-        return fullUntil != 0 ? PendingOutput.FULL : ConnectorCalls.get(sink, writer::pendingOutput);
+        return fullUntil != 0 ? PendingOutput.FULL : ConnectorCalls.get(sink, () -> gate == null ? writer.pendingOutput() : gate.pendingOutput(writer));
     }
 
     /** Reports a failure as the notice, because the status is also collected while a failed worker is closed. */
@@ -74,13 +83,21 @@ final class NamedSinkWriter implements Sink.Writer<Object> {
     @Override
     public Optional<Object> prepare(long snapshot) {
         fullUntil = Math.min(fullUntil, snapshot);
+if (gate != null) {
+gate.sinkPrepares(snapshot);
+}
         return ConnectorCalls.get(sink, () -> writer.prepare(snapshot));
     }
 
     @Override
     public void committed(long snapshot) {
         fullUntil = fullUntil <= snapshot ? 0 : fullUntil;
-        ConnectorCalls.run(sink, () -> writer.committed(snapshot));
+        ConnectorCalls.run(sink, () -> {
+writer.committed(snapshot);
+if (gate != null && gate.sinkCommitted(snapshot)) {
+writer.flush();
+}
+});
     }
 
     @Override

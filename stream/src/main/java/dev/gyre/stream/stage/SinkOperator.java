@@ -13,7 +13,7 @@ import java.util.Objects;
 public final class SinkOperator extends Terminal {
     private final String name;
     private final Sink.Writer<Object> writer;
-    private NamedSinkWriter named;
+    private final NamedSinkWriter named;
     private boolean waitsForSnapshots;
     private boolean needsOrderPerPartition;
     private long written;
@@ -37,7 +37,7 @@ public final class SinkOperator extends Terminal {
 
     /** Lets the gate before this sink follow its snapshots. Call this before the writer is used. */
     void setGate(KeyOrderGate gate) {
-        named = new NamedSinkWriter(name, gate.watch(writer));
+        named.setGate(gate);
         needsOrderPerPartition = false;
     }
 
