@@ -60,7 +60,8 @@ final class Cells implements SortedCells {
         return ~low;
     }
 
-    @Nullable Cell get(Object sortKey) {
+    @Override
+public @Nullable Cell get(Object sortKey) {
         return at(search(sortKey));
     }
 

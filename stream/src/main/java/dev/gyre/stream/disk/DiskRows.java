@@ -279,20 +279,19 @@ public abstract class DiskRows<R extends KeyRow> implements GroupState {
         }
     }
 
-    /** Reports the types of the keys. A listener sees only two keys, but a misplaced one if there is any. */
-    public final void observeKeyTypes(ObservedTypes keys) {
+
+    /**
+     * Reports the types of all that this key group has stored in this generation. A listener sees only two keys, but a misplaced one
+     * if there is any.
+     */
+    @Override
+    public final void observeTypes(ObservedTypes keys, ObservedTypes states) {
         unreportedBytes += writeBack();
         keys.addAll(codec.keyTypes);
         if (lowestKey != null && highestKey != null) {
             keys.observe(lowestKey);
             keys.observe(highestKey);
         }
-    }
-
-    /** Reports the types of all that this key group has stored in this generation. */
-    @Override
-    public final void observeTypes(ObservedTypes keys, ObservedTypes states) {
-        observeKeyTypes(keys);
         states.addAll(codec.stateTypes);
     }
 
@@ -310,17 +309,11 @@ public abstract class DiskRows<R extends KeyRow> implements GroupState {
             export.refer(reference(0, export.outlines()), cache.database(), out);
         } else {
             writeBack();
-            expand(
-                    new RowsReference(0, 0, storedRows, range, pageRange(), new byte[0]),
-                    preamble(),
-                    cache.database(),
-                    out);
+            var rows = new RowsReference(0, 0, storedRows, range, pageRange(), new byte[0]);
+requireKeys(rows.expand(preamble(), cache.database()::scan, out), rows.keys());
         }
     }
 
-    private static void expand(RowsReference rows, Preamble around, RowStore database, ValueWriter out) {
-        requireKeys(rows.expand(around, database::scan, out), rows.keys());
-    }
 
     static void requireKeys(long found, long expected) {
         if (found != expected) {

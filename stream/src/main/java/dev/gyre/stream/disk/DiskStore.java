@@ -96,8 +96,7 @@ final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore 
                 bytes += switch (columns[column]) {
                     case null -> 0;
                     case Cell value -> Cell.heapBytes(1, value.bytes.length);
-                    case Cells map -> map.heapBytes();
-                    case PagedMap map -> map.heapBytes();
+                    case SortedCells map -> map.heapBytes();
                     case Object value -> measure(column, value);
                 };
             }
@@ -321,11 +320,7 @@ final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore 
 
     @Override
     public @Nullable Object get(int column, Object sortKey) {
-        var cell = switch (state().columns[column]) {
-            case Cells map -> map.get(sortKey);
-            case PagedMap map -> map.get(sortKey);
-            case null, default -> null;
-        };
+        var cell = state().columns[column] instanceof SortedCells map ? map.get(sortKey) : null;
         return cell == null ? null : valueOf(column, cell);
     }
 
@@ -350,11 +345,7 @@ final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore 
     @Override
     public Map.@Nullable Entry<Object, Object> seek(
             int column, @Nullable Object from, boolean isAscending, boolean isInclusive) {
-        var cell = switch (state().columns[column]) {
-            case Cells map -> map.seek(from, isAscending, isInclusive);
-            case PagedMap map -> map.seek(from, isAscending, isInclusive);
-            case null, default -> null;
-        };
+        var cell = state().columns[column] instanceof SortedCells map ? map.seek(from, isAscending, isInclusive) : null;
         return cell == null ? null : Map.entry(cell.sortKey, valueOf(column, cell));
     }
 
@@ -446,12 +437,7 @@ final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore 
             deferred.forget(addressOf(column, sortKey));
         }
         var state = state();
-        boolean wasThere = switch (state.columns[column]) {
-            case Cells map -> map.remove(sortKey);
-            case PagedMap map -> map.remove(sortKey);
-            case null, default -> false;
-        };
-        if (wasThere) {
+        if (state.columns[column] instanceof SortedCells map && map.remove(sortKey)) {
             entries--;
             if (size(state.columns[column]) == 0) {
                 state.columns[column] = null;

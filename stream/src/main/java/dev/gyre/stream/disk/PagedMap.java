@@ -83,7 +83,8 @@ final class PagedMap implements SortedCells {
         return index.seek(sortKey, false, true);
     }
 
-    @Nullable Cell get(Object sortKey) {
+    @Override
+public @Nullable Cell get(Object sortKey) {
         var floor = floor(sortKey);
         return floor == null ? null : page(floor).cells.get(sortKey);
     }

@@ -1,5 +1,7 @@
 package dev.gyre.stream.operator;
 
+import java.util.Optional;
+import java.util.Arrays;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.Batch;
@@ -101,19 +103,15 @@ public final class ExchangeOutlet extends Terminal {
     private Peer[] routes(Assignment assignment) {
         var routes = new Peer[assignment.groups()];
         for (int group = 0; group < routes.length; group++) {
-            routes[group] = peer(assignment.owner(group));
+            int owner = assignment.owner(group);
+routes[group] = peer(owner).orElseThrow(() -> new InvariantViolation("edge " + edge + " does not lead to worker " + owner));
         }
         return routes;
     }
 
-    private Peer peer(int worker) {
-        for (var peer : peers) {
-            if (peer.worker == worker) {
-                return peer;
-            }
-        }
-        throw new InvariantViolation("edge " + edge + " does not lead to worker " + worker);
-    }
+private Optional<Peer> peer(int worker) {
+return Arrays.stream(peers).filter(peer -> peer.worker == worker).findFirst();
+}
 
     /** Returns whether this outlet leads to another stage of the same worker. */
     public boolean isLocal() {
@@ -339,7 +337,7 @@ public final class ExchangeOutlet extends Terminal {
         for (int worker : all) {
             transport.send(edge, worker, marker);
             if (rescale.to().workers().contains(worker)) {
-                next.add(peerOrNew(worker));
+                next.add(peer(worker).orElseGet(() -> new Peer(worker)));
             }
             if (!rescale.from().workers().contains(worker) && isEnded) {
                 transport.send(edge, worker, new Item.End());
@@ -349,12 +347,4 @@ public final class ExchangeOutlet extends Terminal {
         byGroup = routes(rescale.to());
     }
 
-    private Peer peerOrNew(int worker) {
-        for (var peer : peers) {
-            if (peer.worker == worker) {
-                return peer;
-            }
-        }
-        return new Peer(worker);
-    }
 }

@@ -29,20 +29,8 @@ final class ListView extends StateView implements ListState<Object> {
         return Optional.of(first.getValue());
     }
 
-    @Override
-    public void clear() {
-        clearEntries();
-    }
 
-    @Override
-    public boolean isEmpty() {
-        return seek(null, true, true) == null;
-    }
 
-    @Override
-    public long size() {
-        return count();
-    }
 
     @Override
     public Iterator<Object> iterator() {

@@ -33,20 +33,8 @@ final class MapView extends StateView implements MapState<Object, Object> {
         removeEntry(checked(key));
     }
 
-    @Override
-    public void clear() {
-        clearEntries();
-    }
 
-    @Override
-    public boolean isEmpty() {
-        return seek(null, true, true) == null;
-    }
 
-    @Override
-    public long size() {
-        return count();
-    }
 
     @Override
     public Optional<Map.Entry<Object, Object>> first() {

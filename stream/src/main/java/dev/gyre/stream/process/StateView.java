@@ -64,7 +64,9 @@ abstract sealed class StateView permits ValueView, MapView, ListView {
     abstract Optional<Object> contents();
 
     /** Returns whether the key has nothing in this state, or only what has expired. */
-    abstract boolean isEmpty();
+    public boolean isEmpty() {
+return seek(null, true, true) == null;
+}
 
     /** Returns the tag of the timers that sweep this state. Unlike the column, it is the same in every run. */
     final long sweepTag() {
@@ -132,7 +134,8 @@ abstract sealed class StateView permits ValueView, MapView, ListView {
         cursor.updates().remove(column, key);
     }
 
-    final void clearEntries() {
+    /** Removes all that the key has in this state. */
+public void clear() {
         cursor.expiries.forget(column, cursor.key());
         cursor.lent.forgetAll(column);
         cursor.updates().clear(column);
@@ -233,7 +236,7 @@ abstract sealed class StateView permits ValueView, MapView, ListView {
     }
 
     /** Returns the number of entries that have not expired. */
-    final long count() {
+    public final long size() {
         long stored = cursor.store().size(column);
         if (timeToLive == 0) {
             return stored;

@@ -33,7 +33,7 @@ final class ValueView extends StateView implements State<Object> {
     }
 
     @Override
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return fromStored(cursor.store().get(column)) == null;
     }
 

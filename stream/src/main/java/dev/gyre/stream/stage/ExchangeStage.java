@@ -200,11 +200,9 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
     public void trimCaches() {
         try {
             chain.keyedOperators().forEach(KeyedStateOperator::trimCaches);
-        } catch (InvariantViolation e) {
-            throw e;
         } catch (Exception | Error e) {
-            throw chain.failure(name(), e);
-        }
+throw failure(e);
+}
     }
 
     /** Processes one item or a part of one, whether or not the chain has room. Returns false if there is none. */
@@ -237,11 +235,9 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
             } else if (item != null) {
                 NonInlinedCall.run(() -> process(item, clock));
             }
-        } catch (InvariantViolation e) {
-            throw e;
         } catch (Exception | Error e) {
-            throw chain.failure(name(), e);
-        }
+throw failure(e);
+}
         busyNanos += clock.getAsLong() - before;
         hasUnflushed = true;
         return true;
@@ -252,7 +248,12 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
         return timersDueAt();
     }
 
-    private long timersDueAt() {
+    /** Attributes a failure to an operator of this stage, unless it is a broken invariant. */
+final RuntimeException failure(Throwable thrown) {
+return thrown instanceof InvariantViolation violation ? violation : chain.failure(name(), thrown);
+}
+
+private long timersDueAt() {
         long due = silence.dueNanos();
         boolean isSilent = due < Long.MAX_VALUE && intake.isIdle() && !intake.isRescaling() && !isEnded && !isLeaving;
         return isSilent && chain.isReady() ? due : Long.MAX_VALUE;

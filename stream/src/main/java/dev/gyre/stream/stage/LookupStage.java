@@ -88,11 +88,9 @@ public final class LookupStage extends ExchangeStage {
             if (!advance(before)) {
                 return hadItem;
             }
-        } catch (InvariantViolation e) {
-            throw e;
         } catch (Exception | Error e) {
-            throw chain.failure(name(), e);
-        }
+throw failure(e);
+}
         busyNanos += clock.getAsLong() - before;
         hasUnflushed = true;
         return true;

@@ -1,5 +1,7 @@
 package dev.gyre.stream.window;
 
+import java.util.stream.LongStream;
+import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Spans;
@@ -359,6 +361,11 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
         onlyTable = null;
     }
 
+    /** Passes each table and store of this group to {@code action}. */
+    void forEachPart(Consumer<GroupState> action) {
+        forEachPane(pane -> action.accept(pane.table));
+    }
+
     private void forEachPane(Consumer<Pane> action) {
         fired.values().forEach(action);
         reported.values().forEach(action);
@@ -419,13 +426,13 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
 
     @Override
     public void observeTypes(ObservedTypes keys, ObservedTypes states) {
-        forEachPane(pane -> pane.table.observeTypes(keys, states));
+        forEachPart(part -> part.observeTypes(keys, states));
     }
 
     @Override
     public void attach(Workspace next) {
         workspace = next;
-        forEachPane(pane -> pane.table.attach(next));
+        forEachPart(part -> part.attach(next));
     }
 
     @Override
@@ -450,21 +457,20 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
     }
 
     @Override
-    public long bytesOnDisk() {
-        return Stream.of(fired, reported, pending)
-                .flatMap(panes -> panes.values().stream())
-                .mapToLong(pane -> pane.table.bytesOnDisk())
-                .sum();
-    }
+public long bytesOnDisk() {
+var sizes = LongStream.builder();
+forEachPart(part -> sizes.add(part.bytesOnDisk()));
+return sizes.build().sum();
+}
 
     @Override
     public void trimCache() {
-        forEachPane(pane -> pane.table.trimCache());
+        forEachPart(GroupState::trimCache);
     }
 
     @Override
     public void discard() {
-        forEachPane(pane -> pane.table.discard());
+        forEachPart(GroupState::discard);
     }
 
     @Override
@@ -496,8 +502,4 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
                 .readFrom(in);
     }
 
-    @Override
-    final void readOldEntry(ValueReader in) {
-        readEntry(in);
-    }
 }

@@ -1,5 +1,6 @@
 package dev.gyre.stream.window;
 
+import java.util.function.Consumer;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
@@ -182,16 +183,11 @@ final class SlidingWindowState extends AlignedWindowState {
     }
 
     @Override
-    public void observeTypes(ObservedTypes keys, ObservedTypes states) {
-        super.observeTypes(keys, states);
-        store.observeTypes(keys, states);
-    }
+void forEachPart(Consumer<GroupState> action) {
+super.forEachPart(action);
+action.accept(store);
+}
 
-    @Override
-    public void attach(Workspace next) {
-        super.attach(next);
-        store.attach(next);
-    }
 
     @Override
     public Optional<FrozenState> freeze() {
@@ -200,22 +196,8 @@ final class SlidingWindowState extends AlignedWindowState {
                         .then(store.freeze().orElseThrow()));
     }
 
-    @Override
-    public long bytesOnDisk() {
-        return super.bytesOnDisk() + store.bytesOnDisk();
-    }
 
-    @Override
-    public void trimCache() {
-        super.trimCache();
-        store.trimCache();
-    }
 
-    @Override
-    public void discard() {
-        super.discard();
-        store.discard();
-    }
 
     @Override
     void writeContent(ValueWriter out) {

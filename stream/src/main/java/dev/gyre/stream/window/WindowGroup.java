@@ -81,5 +81,7 @@ abstract class WindowGroup extends EventTimeOperator.TimedGroup {
     }
 
     /** Reads and adds an entry in the layout of the stored formats before 9. */
-    abstract void readOldEntry(ValueReader in);
+    void readOldEntry(ValueReader in) {
+readEntry(in);
+}
 }
