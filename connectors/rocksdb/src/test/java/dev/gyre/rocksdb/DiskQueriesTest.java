@@ -19,7 +19,7 @@ import dev.gyre.stream.api.SubKey;
 import dev.gyre.stream.api.Trigger;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.async.Promises;
-import dev.gyre.stream.checkpoint.Outcomes;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.checkpoint.SavepointLocation;
 import dev.gyre.stream.checkpoint.SnapshotReaders;
 import dev.gyre.stream.control.Answer;

@@ -1,5 +1,9 @@
 package dev.gyre.stream.async;
 
+import dev.gyre.core.Outcome;
+import dev.gyre.core.RpcError;
+import java.util.ArrayList;
+import java.util.List;
 import dev.gyre.core.Promise;
 import java.util.ArrayDeque;
 import java.util.function.Supplier;
@@ -24,6 +28,23 @@ public final class TaskLimit {
         }));
         startTasks();
         return result;
+    }
+
+    /**
+     * Runs tasks in order, and returns a promise of all their values. Once one has failed, those that have not started end with its
+     * error.
+     */
+    public <T> Promise<List<T>> runAll(List<Supplier<Promise<T>>> tasks) {
+        var errors = new ArrayList<RpcError>();
+        var results = new ArrayList<Promise<T>>();
+        for (var task : tasks) {
+            results.add(run(() -> {
+                Promise<T> result = errors.isEmpty() ? task.get() : Promise.of(Outcome.of(errors.getFirst()));
+                result.whenDone(outcome -> Outcomes.error(outcome).ifPresent(errors::add));
+                return result;
+            }));
+        }
+        return Promises.all(results);
     }
 
     private void startTasks() {

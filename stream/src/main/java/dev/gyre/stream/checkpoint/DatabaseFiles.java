@@ -113,7 +113,7 @@ public final class DatabaseFiles {
         return after(
                 fetched,
                 intact -> intact.contains(false)
-                        ? Promise.of(new Outcome.Ok<>(false))
+                        ? Promises.ok(false)
                         : background.run(() -> lease.restore(image, trust)).map(isAdopted -> {
                             if (isAdopted && origin != SnapshotOrigin.FOREIGN) {
                                 image.files().forEach(file -> reusable.put(file.name(), file));
@@ -167,7 +167,7 @@ public final class DatabaseFiles {
             if (!isLinked) {
                 return copy.get();
             }
-            return origin.isOfSameProgram() && !isRecent ? Promise.of(new Outcome.Ok<>(true)) : verify.get();
+            return origin.isOfSameProgram() && !isRecent ? Promises.ok(true) : verify.get();
         });
     }
 
@@ -193,7 +193,7 @@ public final class DatabaseFiles {
     /** Returns a test of whether an object still exists. Only the catalogue lists a bucket, which is expensive. */
     private Promise<Predicate<String>> existing() {
         if (store.isInBucket()) {
-            return Promise.of(new Outcome.Ok<>(object -> true));
+            return Promises.ok(object -> true);
         }
 
         return store.list().map(names -> new TreeSet<>(names)::contains);
@@ -301,14 +301,14 @@ public final class DatabaseFiles {
                 return upload(local, expected);
             }
             if (!damaged.contains(known.object()) || beyondRepair.contains(known.object())) {
-                return Promise.of(new Outcome.Ok<>(known));
+                return Promises.ok(known);
             }
             return after(transfers.checksum(Path.of(local.object())), checksum -> {
                 if (checksum == expected) {
                     return upload(local, expected);
                 }
                 beyondRepair.add(known.object());
-                return Promise.of(new Outcome.Ok<>(known));
+                return Promises.ok(known);
             });
         }
 

@@ -1,5 +1,6 @@
 package dev.gyre.stream.checkpoint;
 
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.log.SafeLogger;
@@ -186,7 +187,7 @@ public final class FileCatalogue {
     private Promise<Predicate<Span>> ruledOut(SnapshotStore store) {
         var bucket = BucketSnapshots.remote(store).orElse(null);
         if (bucket == null) {
-            return Promise.of(new Outcome.Ok<>(span -> true));
+            return Promises.ok(span -> true);
         }
         var cluster = state.cluster().orElseThrow().id();
         return bucket.request(
@@ -249,7 +250,7 @@ public final class FileCatalogue {
                                             .filter(this::isStillInLast)
                                             .toList(),
                                     error.text());
-                            return Promise.of(new Outcome.Ok<>(false));
+                            return Promises.ok(false);
                         }
                         return Promise.of(outcome.map(needed::addAll));
                     });
@@ -259,7 +260,7 @@ public final class FileCatalogue {
             boolean hasAborted =
                     firstUndecided > last.map(CommittedSnapshot::snapshot).orElse(0L) + 1;
             Promise<Predicate<Span>> aborted =
-                    hasAborted ? ruledOut(store) : Promise.of(new Outcome.Ok<>(span -> false));
+                    hasAborted ? ruledOut(store) : Promises.ok(span -> false);
             return Promises.after(aborted, isRuledOut -> listAndDelete(name -> isObsolete(name, isRuledOut)))
                     .map(listed -> {
                         reportMissing(listed);

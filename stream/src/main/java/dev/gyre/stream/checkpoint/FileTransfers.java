@@ -1,5 +1,7 @@
 package dev.gyre.stream.checkpoint;
 
+import dev.gyre.stream.async.Promises;
+import dev.gyre.stream.async.Outcomes;
 import static dev.gyre.stream.async.Promises.after;
 
 import dev.gyre.core.ErrorCode;
@@ -59,7 +61,7 @@ final class FileTransfers {
         return limit.run(() ->
                 after(isWanted.getAsBoolean() ? store.putLink(file.object(), local) : unwanted(), isLinked -> {
                     if (isLinked) {
-                        return Promise.of(new Outcome.Ok<>(file));
+                        return Promises.ok(file);
                     }
                     var writing = store.write(file.object());
                     var copied = eachPiece(
@@ -127,7 +129,7 @@ final class FileTransfers {
 
     /** Runs a step for each piece of a file, one after the other, until one fails. */
     private static Promise<StoredFile> eachPiece(StoredFile file, BiFunction<Long, Integer, Promise<Integer>> step) {
-        Promise<Integer> last = Promise.of(new Outcome.Ok<>(0));
+        Promise<Integer> last = Promises.ok(0);
         for (long next = 0; next < file.size(); next += PIECE_BYTES) {
             long offset = next;
             last = after(last, previous -> step.apply(offset, (int) Math.min(PIECE_BYTES, file.size() - offset)));

@@ -1,5 +1,6 @@
 package dev.gyre.stream.checkpoint;
 
+import dev.gyre.stream.async.Promises;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
@@ -85,7 +86,7 @@ final class OpenStores {
 
         @Override
         public Promise<Deleted> delete(String name) {
-            return Promise.of(new Outcome.Ok<>(new Deleted(name)));
+            return Promises.ok(new Deleted(name));
         }
 
         @Override

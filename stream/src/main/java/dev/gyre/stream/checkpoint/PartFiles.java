@@ -24,7 +24,7 @@ final class PartFiles {
     Promise<List<String>> read(SnapshotStore store, SnapshotStore.Stored part, boolean refersToOthers) {
         var known = byPart.get(part.name());
         if (known != null) {
-            return Promise.of(new Outcome.Ok<>(known.objects));
+            return Promises.ok(known.objects);
         }
         return (refersToOthers ? findShared(store, part) : open(store, part)).map(files -> {
             byPart.put(part.name(), files);
@@ -40,7 +40,7 @@ final class PartFiles {
             return byPart.values().stream()
                     .filter(files -> files.image.equals(image))
                     .findFirst()
-                    .map(files -> Promise.of(new Outcome.Ok<>(files)))
+                    .map(files -> Promises.ok(files))
                     .orElseGet(() -> open(store, part));
         });
     }

@@ -1,5 +1,6 @@
 package dev.gyre.stream.checkpoint;
 
+import java.util.function.BiConsumer;
 import dev.gyre.stream.api.OperatorFailure;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.codec.BytesIn;
@@ -155,28 +156,26 @@ final class RestoredKeyGroups {
         return sections.computeIfAbsent(operator, first -> new StoredGroups());
     }
 
-    void openLater(List<KeyedStateOperator<?>> operators, Assignment assignment, int worker) {
-        for (var operator : operators) {
-            var signature = signature(operator.name());
-            operator.rememberTypes(signature);
-            if (needsCheck(signature)) {
-                operator.expect(signature, types);
-                expecting.add(operator);
-            }
-            loaders.add(new Loader(operator, assignment, worker));
-        }
-    }
+void openLater(List<KeyedStateOperator<?>> operators, Assignment assignment, int worker) {
+for (var operator : operators) {
+announceTypes(operator, operator::expect);
+loaders.add(new Loader(operator, assignment, worker));
+}
+}
 
-    void expectHandedOver(List<KeyedStateOperator<?>> operators) {
-        for (var operator : operators) {
-            var signature = signature(operator.name());
-            operator.rememberTypes(signature);
-            if (needsCheck(signature)) {
-                operator.expectHandedOver(signature, types);
-                expecting.add(operator);
-            }
-        }
-    }
+void expectHandedOver(List<KeyedStateOperator<?>> operators) {
+operators.forEach(operator -> announceTypes(operator, operator::expectHandedOver));
+}
+
+/** Passes its stored types to an operator, and to {@code expect} if the program has to be checked against them. */
+private void announceTypes(KeyedStateOperator<?> operator, BiConsumer<StateTypeSignature, Types> expect) {
+var signature = signature(operator.name());
+operator.rememberTypes(signature);
+if (needsCheck(signature)) {
+expect.accept(signature, types);
+expecting.add(operator);
+}
+}
 
     private boolean needsCheck(StateTypeSignature signature) {
         return isFromEarlierRun || !(signature.isEmpty() || signature.isConfirmed());

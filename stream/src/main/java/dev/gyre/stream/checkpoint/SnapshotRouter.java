@@ -1,5 +1,7 @@
 package dev.gyre.stream.checkpoint;
 
+import dev.gyre.stream.async.Promises;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
@@ -146,7 +148,7 @@ public final class SnapshotRouter implements SnapshotStore {
     public Promise<?> tryLocation() {
         var bucket = BucketSnapshots.remote(stores.configured()).orElse(null);
         if (bucket == null || stores.isConfigured(LocationFact.of(state.snapshotProgram()))) {
-            return Promise.of(new Outcome.Ok<>(true));
+            return Promises.ok(true);
         }
         var cluster = state.cluster().map(ClusterIdentity::id);
         return bucket.request(objects -> {

@@ -1,5 +1,8 @@
 package dev.gyre.stream.checkpoint;
 
+import dev.gyre.stream.async.Outcomes;
+import java.util.function.Supplier;
+import dev.gyre.stream.async.TaskLimit;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
@@ -36,6 +39,9 @@ import java.util.function.Predicate;
 public final class StateRestorer {
     /** The files of a part are fetched if the worker needs one in this many of their bytes. Fewer are read from the store. */
     private static final int MAX_BYTES_PER_NEEDED = 8;
+
+/** The most concurrent reads of one part, which may have tens of thousands of sections. It keeps a store with high latency busy. */
+private static final int MAX_READS = 64;
 
     private final Plan plan;
     private final SnapshotStore store;
@@ -149,7 +155,7 @@ public final class StateRestorer {
     /** Opens the files of the parts that the worker needs much of, beginning with the one that it needs most of. */
     private Promise<Boolean> openDatabases(StoredSnapshot stored, Predicate<Section> needed) {
         if (databaseFiles.isEmpty()) {
-            return Promise.of(new Outcome.Ok<>(true));
+            return Promises.ok(true);
         }
         var files = databaseFiles.get();
         long allBytes = stored.parts().stream()
@@ -198,10 +204,10 @@ public final class StateRestorer {
     private void readAll(
             StoredSnapshot stored, Predicate<Section> sections, Consumer<RuntimeException> onFailed, Runnable onDone) {
         var workers = started.assignment().workers();
-        var parts = new ArrayList<Promise<Boolean>>();
+        var parts = new ArrayList<Promise<List<Boolean>>>();
         for (var part : stored.parts()) {
             boolean isMine = workers.get(parts.size() % workers.size()) == workerId;
-            var reads = new BoundedReads();
+            var reads = new ArrayList<Supplier<Promise<Boolean>>>();
             for (var chain : IncrementalSnapshotIndex.chains(part.sections())) {
                 var section = chain.getFirst().section();
                 if (!sections.test(section)) {
@@ -215,16 +221,9 @@ public final class StateRestorer {
                     reads.add(() -> read(part, chain, isMine));
                 }
             }
-            parts.add(reads.run());
+            parts.add(new TaskLimit(MAX_READS).runAll(reads));
         }
-        Promise.all(parts).whenDone(all -> {
-            var errors = Outcomes.errors(all.orThrow());
-            if (errors.isEmpty()) {
-                onDone.run();
-            } else {
-                onFailed.accept(failure(errors.getFirst()));
-            }
-        });
+        Outcomes.whenDone(Promises.all(parts), all -> onDone.run(), error -> onFailed.accept(failure(error)));
     }
 
     /** Adds a group that is either read whole, attached to its rows in the worker's files, or read in portions. */
@@ -298,7 +297,7 @@ public final class StateRestorer {
                 return Promise.of(new Outcome.Failed<>(new RpcError(SnapshotStore.DAMAGED, e.toString())));
             }
             return chain.size() == 1 || hasDelta
-                    ? Promise.of(new Outcome.Ok<>(true))
+                    ? Promises.ok(true)
                     : read(part, chain.subList(1, chain.size()), isMine);
         });
     }

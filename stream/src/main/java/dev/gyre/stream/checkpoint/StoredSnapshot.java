@@ -1,5 +1,6 @@
 package dev.gyre.stream.checkpoint;
 
+import dev.gyre.stream.async.Promises;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
@@ -27,44 +28,34 @@ public record StoredSnapshot(List<SnapshotPart> parts, StoredState state) {
 
     /** Reads the index and the manifest of every part. The promise fails with the first error of the store. */
     public static Promise<StoredSnapshot> open(SnapshotStore store, CommittedSnapshot snapshot) {
-        return afterAll(openParts(store, snapshot), parts -> {
-            var manifests = parts.stream()
+        return Promises.after(openParts(store, snapshot), parts -> { var manifests = parts.stream()
                     .flatMap(part -> part.find(MANIFEST).map(part::read).stream())
                     .toList();
-            return afterAll(manifests, bytes -> Promise.of(decode(parts, bytes)));
+            return Promises.after(Promises.all(manifests), bytes -> Promise.of(decode(parts, bytes)));
         });
     }
 
     /** Reads {@code sections} from every part that has them. The promise fails with the first error of the store. */
-    static Promise<List<Map.Entry<Section, byte[]>>> read(
-            SnapshotStore store, CommittedSnapshot snapshot, List<Section> sections) {
-        return afterAll(openParts(store, snapshot), parts -> {
-            var reads = new ArrayList<Promise<Map.Entry<Section, byte[]>>>();
-            for (var part : parts) {
-                for (var section : sections) {
-                    part.find(section)
-                            .ifPresent(ref -> reads.add(part.read(ref)
-                                    .then(read -> Promise.of(read.map(bytes -> Map.entry(section, bytes))))));
-                }
-            }
-            return afterAll(reads, all -> Promise.of(new Outcome.Ok<>(all)));
-        });
+static Promise<List<Map.Entry<Section, byte[]>>> read(SnapshotStore store, CommittedSnapshot snapshot, List<Section> sections) {
+return Promises.after(openParts(store, snapshot), parts -> read(parts, sections));
+}
+
+/** Reads these sections from each part that has them. */
+public static Promise<List<Map.Entry<Section, byte[]>>> read(List<SnapshotPart> parts, List<Section> sections) {
+var reads = new ArrayList<Promise<Map.Entry<Section, byte[]>>>();
+for (var part : parts) {
+for (var section : sections) {
+part.find(section).ifPresent(ref -> reads.add(part.read(ref).map(bytes -> Map.entry(section, bytes))));
+}
+}
+return Promises.all(reads);
+}
+
+    private static Promise<List<SnapshotPart>> openParts(SnapshotStore store, CommittedSnapshot snapshot) {
+        return Promises.all(snapshot.parts().stream()
+                .map(part -> SnapshotPart.open(store, new SnapshotStore.Stored(part.object(), part.bytes()))).toList());
     }
 
-    private static List<Promise<SnapshotPart>> openParts(SnapshotStore store, CommittedSnapshot snapshot) {
-        return snapshot.parts().stream()
-                .map(part -> SnapshotPart.open(store, new SnapshotStore.Stored(part.object(), part.bytes())))
-                .toList();
-    }
-
-    private static <T, U> Promise<U> afterAll(List<Promise<T>> reads, Function<List<T>, Promise<U>> next) {
-        return Promise.all(reads).then(all -> {
-            var errors = Outcomes.errors(all.orThrow());
-            return errors.isEmpty()
-                    ? next.apply(all.orThrow().stream().map(Outcome::orThrow).toList())
-                    : Promise.of(new Outcome.Failed<>(errors.getFirst()));
-        });
-    }
 
     private static Outcome<StoredSnapshot> decode(List<SnapshotPart> parts, List<byte[]> manifests) {
         Optional<Manifest> manifest;

@@ -1,5 +1,6 @@
 package dev.gyre.stream.checkpoint;
 
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.checkpoint.FileCatalogue.Span;
 import java.util.Collection;

@@ -6,7 +6,7 @@ import dev.gyre.stream.api.CompatibilityReport.Finding;
 import dev.gyre.stream.api.CompatibilityReport.Verdict;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
-import dev.gyre.stream.checkpoint.Outcomes;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.checkpoint.SnapshotOrigin;
 import dev.gyre.stream.checkpoint.StateRestorer;

@@ -47,15 +47,10 @@ record OperatorIndex(Map<Integer, StoredGroup> groups, int shift, StateTypeSigna
     }
 
     /** Starts to read the sections with the operator's types and watermark from all parts. */
-    static List<Promise<Map.Entry<Section, byte[]>>> readDescription(StoredSnapshot snapshot, String operator) {
-        var reads = new ArrayList<Promise<Map.Entry<Section, byte[]>>>();
-        for (var part : snapshot.parts()) {
-            for (var section : List.of(new Section(operator, Section.NO_GROUP), new Section("", Section.NO_GROUP))) {
-                part.find(section).ifPresent(ref -> reads.add(part.read(ref).map(bytes -> Map.entry(section, bytes))));
-            }
-        }
-        return reads;
-    }
+static Promise<List<Map.Entry<Section, byte[]>>> readDescription(StoredSnapshot snapshot, String operator) {
+var sections = List.of(new Section(operator, Section.NO_GROUP), new Section("", Section.NO_GROUP));
+return StoredSnapshot.read(snapshot.parts(), sections);
+}
 
     /**
      * Builds the index of an operator.

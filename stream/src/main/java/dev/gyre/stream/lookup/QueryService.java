@@ -6,7 +6,7 @@ import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
-import dev.gyre.stream.checkpoint.Outcomes;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.query.QueryMessage;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -40,8 +40,7 @@ public final class QueryService implements Service<QueryMessage, Void> {
                 case QueryMessage.JobQuery query ->
                     Outcomes.reply(network, message, job(query.job()).answer(query), ok -> network.reply(message, ok));
                 case QueryMessage.JobQueryOk reply ->
-                    throw new RpcError(
-                            ErrorCode.NOT_SUPPORTED, "this message is a reply, and cannot be sent as a request");
+                    throw Outcomes.notARequest();
             }
         }
     }

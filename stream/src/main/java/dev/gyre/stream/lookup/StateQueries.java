@@ -11,7 +11,7 @@ import dev.gyre.stream.api.StateSpec;
 import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.async.TaskLimit;
 import dev.gyre.stream.checkpoint.DamagedObjects;
-import dev.gyre.stream.checkpoint.Outcomes;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.checkpoint.Progress;
 import dev.gyre.stream.checkpoint.SnapshotReaders;
 import dev.gyre.stream.checkpoint.StoredSnapshot;
@@ -218,7 +218,7 @@ public final class StateQueries {
         return after(
                 unavailableIfFailed(latest.get(), "cannot find out which snapshot is the last"),
                 last -> last.isPresent()
-                        ? Promise.of(new Outcome.Ok<>(last.get()))
+                        ? Promises.ok(last.get())
                         : failed(Errors.unavailable(
                                 "job " + Errors.quoted(plan.manifest().job())
                                         + " has not committed a snapshot yet, and queries read only committed state: wait for"
@@ -251,7 +251,7 @@ public final class StateQueries {
         return after(latestSnapshot(), snapshot -> {
             var reading = read(lookup, snapshot);
             readers.lease(snapshot.id(), reading);
-            return reading.then(outcome -> Promise.of(new Outcome.Ok<>(new Attempt<>(snapshot.id(), outcome))));
+            return reading.then(outcome -> Promises.ok(new Attempt<>(snapshot.id(), outcome)));
         });
     }
 
@@ -298,7 +298,7 @@ public final class StateQueries {
         var index = after(
                 fromStore(open(snapshot), snapshot.id()),
                 stored -> after(
-                        fromStore(all(OperatorIndex.readDescription(stored, operator)), snapshot.id()),
+                        fromStore(OperatorIndex.readDescription(stored, operator), snapshot.id()),
                         description ->
                                 inBackground(() -> OperatorIndex.of(stored, operator, description, plan, types))));
         indexes.put(operator, index);

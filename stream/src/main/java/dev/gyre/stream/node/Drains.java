@@ -1,5 +1,6 @@
 package dev.gyre.stream.node;
 
+import dev.gyre.stream.async.Promises;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.stream.control.ControlState;
@@ -29,7 +30,7 @@ final class Drains {
     /** Returns a promise of true when the worker's incarnation has ended, or of false if there is no quorum. */
     Promise<Boolean> drain(int worker) {
         if (!state.isAlive(worker)) {
-            return Promise.of(new Outcome.Ok<>(true));
+            return Promises.ok(true);
         }
         var drain = byWorker.computeIfAbsent(
                 worker, absent -> new Drain(state.incarnation(worker).orElseThrow(), new Promise<>()));

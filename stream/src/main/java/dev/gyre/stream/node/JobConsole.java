@@ -7,7 +7,7 @@ import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
-import dev.gyre.stream.checkpoint.Outcomes;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.node.JobMessage.Answered;
@@ -57,19 +57,16 @@ public final class JobConsole implements Service<JobControl, Void> {
                 case JobControl.JobStatus() -> network.reply(message, reply(job.status("status")));
                 case JobControl.JobGraph() -> network.reply(message, graph);
                 case JobControl.JobMetrics() -> network.reply(message, new JobControl.JobMetricsOk(job.metrics()));
-                case JobControl.JobMetricsOk reply -> throw notARequest();
-                case JobControl.RescaleOk reply -> throw notARequest();
+                case JobControl.JobMetricsOk reply -> throw Outcomes.notARequest();
+                case JobControl.RescaleOk reply -> throw Outcomes.notARequest();
                 case JobControl.ToJob envelope -> throw envelope.undeliverable();
-                case JobControl.ResumeJobOk reply -> throw notARequest();
-                case JobControl.JobStatusOk reply -> throw notARequest();
-                case JobControl.JobGraphOk reply -> throw notARequest();
+                case JobControl.ResumeJobOk reply -> throw Outcomes.notARequest();
+                case JobControl.JobStatusOk reply -> throw Outcomes.notARequest();
+                case JobControl.JobGraphOk reply -> throw Outcomes.notARequest();
             }
         }
     }
 
-    private static RpcError notARequest() {
-        return new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, and cannot be sent as a request");
-    }
 
     /** Returns a request id that is unique for the job. The time distinguishes it from ids used before a restart. */
     private String nextId() {

@@ -28,7 +28,7 @@ import dev.gyre.stream.api.ResultProblem;
 import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.autoscale.AutoscalerSettings;
 import dev.gyre.stream.checkpoint.DamagedObjects;
-import dev.gyre.stream.checkpoint.Outcomes;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.checkpoint.PartChecks;
 import dev.gyre.stream.checkpoint.SnapshotParts;
 import dev.gyre.stream.checkpoint.SnapshotRouter;
@@ -276,7 +276,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         public Promise<?> begin(boolean isReceiving) {
             var drained = drain();
             if (!isReceiving) {
-                return Promise.of(new Outcome.Ok<>(false)); // the leader has been asked, but its decision cannot arrive
+                return Promises.ok(false); // the leader has been asked, but its decision cannot arrive
             }
             return drained;
         }
@@ -296,13 +296,13 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         supervisor.leave();
         watchLeader();
         deployment.updateReadiness(supervisor);
-        return supervisor.isRegistered() ? drains.drain(deployment.workerId()) : Promise.of(new Outcome.Ok<>(true));
+        return supervisor.isRegistered() ? drains.drain(deployment.workerId()) : Promises.ok(true);
     }
 
     /** Moves the work of a node that is about to be removed, if it has any. The promise is that of {@link #drain()}. */
     Promise<Boolean> relieve(String other) {
         int worker = state.nodes().indexOf(other);
-        return state.takesPart(worker) ? drains.drain(worker) : Promise.of(new Outcome.Ok<>(true));
+        return state.takesPart(worker) ? drains.drain(worker) : Promises.ok(true);
     }
 
     private void damaged(DamagedObjects.Damage damage) {
@@ -404,9 +404,9 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 parts.damaged().add(new DamagedObjects.Damage(snapshot, objects, reason));
             case JobMessage.JobLastCommit(long snapshot) ->
                 node.network().reply(message, supervisor.lastCommit(snapshot));
-            case JobMessage.JobLastCommitOk reply -> throw notARequest();
+            case JobMessage.JobLastCommitOk reply -> throw Outcomes.notARequest();
             case JobMessage.ForJob envelope -> throw envelope.undeliverable();
-            case JobMessage.Answered reply -> throw notARequest();
+            case JobMessage.Answered reply -> throw Outcomes.notARequest();
             case JobMessage.Woken() -> {
                 settings.onWoken().run();
                 wake();
@@ -414,9 +414,6 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         }
     }
 
-    private static RpcError notARequest() {
-        return new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, and cannot be sent as a request");
-    }
 
     /**
      * Makes the job start from {@code savepoint}, if present, unless it has run before. Call this right after
@@ -471,12 +468,12 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     /** Submits a request like {@link #ask}, and returns the answer with its code. */
     Promise<Answered> submit(Request request) {
         if (request instanceof Request.Status) {
-            return Promise.of(new Outcome.Ok<>(new Answered(status(request.id()).standing())));
+            return Promises.ok(new Answered(status(request.id()).standing()));
         }
         if (request instanceof Request.Resume resume && resume.olderSnapshot().isPresent()) {
             var refusal = refusalOfOlderSnapshot();
             if (refusal.isPresent()) {
-                return Promise.of(new Outcome.Ok<>(Answered.refused(request.id(), refusal.get())));
+                return Promises.ok(Answered.refused(request.id(), refusal.get()));
             }
         }
         var promise = requests.add(request, node.nowNanos());
@@ -638,7 +635,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 index -> state.unacknowledged().stream()
                                 .anyMatch(finding -> finding.code().equals(code))
                         ? raft.submit(ControlState.acknowledging(code)).map(applied -> true)
-                        : Promise.of(new Outcome.Ok<>(false)));
+                        : Promises.ok(false));
     }
 
     /** Returns the status of each source over all workers. A node that is cut off knows only its own worker. */

@@ -19,7 +19,7 @@ import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.membership.JobGroups;
 import dev.gyre.raft.membership.NodeChange;
 import dev.gyre.raft.membership.NodeChanges;
-import dev.gyre.stream.checkpoint.Outcomes;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.node.MembershipAdminMessage.ChangeGroup;
 import dev.gyre.stream.node.MembershipAdminMessage.GroupMembers;
@@ -116,15 +116,12 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
                 case MembershipAdminMessage.ReplaceNode(var id) -> answer(message, replace(id));
                 case ChangeGroup change -> answer(message, change(change));
                 case MembershipAdminMessage.ListNodes() -> network.reply(message, list());
-                case MembershipAdminMessage.NodesOk reply -> throw notARequest();
-                case MembershipAdminMessage.NodeList reply -> throw notARequest();
+                case MembershipAdminMessage.NodesOk reply -> throw Outcomes.notARequest();
+                case MembershipAdminMessage.NodeList reply -> throw Outcomes.notARequest();
             }
         }
     }
 
-    private static RpcError notARequest() {
-        return new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, and cannot be sent as a request");
-    }
 
     private void answer(Message<MembershipAdminMessage> message, Promise<MembershipAdminMessage> promise) {
         Outcomes.reply(

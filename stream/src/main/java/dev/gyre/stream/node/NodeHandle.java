@@ -92,7 +92,7 @@ public final class NodeHandle implements JobHandle {
     }
 
     private <T> CompletableFuture<Outcome<T>> read(Supplier<T> value) {
-        return reads.submit(READ_TIMEOUT, () -> Promise.of(new Outcome.Ok<>(value.get())));
+        return reads.submit(READ_TIMEOUT, () -> Promises.ok(value.get()));
     }
 
     @Override
@@ -152,7 +152,7 @@ public final class NodeHandle implements JobHandle {
         return change(TIMEOUT, id -> switch (job.numbersOf(names)) {
             case Outcome.Ok<List<Integer>>(var workers) -> pursue(new Request.RescaleOnto(id, workers));
             case Outcome.Failed<List<Integer>>(var error) ->
-                Promise.of(new Outcome.Ok<>(Answered.refused(id, error.problem())));
+                Promises.ok(Answered.refused(id, error.problem()));
             case Outcome.Unknown<List<Integer>>(var error) -> Promise.of(new Outcome.Unknown<>(error));
         });
     }

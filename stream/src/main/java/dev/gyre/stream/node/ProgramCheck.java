@@ -4,7 +4,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.log.SafeLogger;
-import dev.gyre.stream.checkpoint.Outcomes;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.checkpoint.StoredSnapshot;
 import dev.gyre.stream.control.Announcement;
 import dev.gyre.stream.control.CommittedSnapshot;

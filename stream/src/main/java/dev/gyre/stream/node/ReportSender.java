@@ -1,7 +1,7 @@
 package dev.gyre.stream.node;
 
 import dev.gyre.core.Outcome;
-import dev.gyre.stream.checkpoint.Outcomes;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.control.Report;
 import dev.gyre.stream.control.SnapshotPart;
 import dev.gyre.stream.snapshot.SnapshotStore.Stored;

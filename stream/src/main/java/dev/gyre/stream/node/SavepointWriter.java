@@ -12,7 +12,7 @@ import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.async.TaskLimit;
 import dev.gyre.stream.checkpoint.DamagedObjects;
 import dev.gyre.stream.checkpoint.FileChecksums;
-import dev.gyre.stream.checkpoint.Outcomes;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.checkpoint.Progress;
 import dev.gyre.stream.checkpoint.SavepointOutput;
 import dev.gyre.stream.checkpoint.SnapshotReaders;
@@ -161,7 +161,7 @@ final class SavepointWriter {
     }
 
     private static Promise<Answered> refused(String id, Problem reason) {
-        return Promise.of(new Outcome.Ok<>(Answered.refused(id, reason)));
+        return Promises.ok(Answered.refused(id, reason));
     }
 
     private final class Copy {

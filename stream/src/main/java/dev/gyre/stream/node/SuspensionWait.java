@@ -1,5 +1,6 @@
 package dev.gyre.stream.node;
 
+import dev.gyre.stream.async.Promises;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
@@ -110,6 +111,6 @@ final class SuspensionWait {
     }
 
     private static Promise<Optional<Problem>> result(Optional<Problem> problem) {
-        return Promise.of(new Outcome.Ok<>(problem));
+        return Promises.ok(problem);
     }
 }

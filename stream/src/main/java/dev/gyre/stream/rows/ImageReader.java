@@ -387,7 +387,7 @@ public final class ImageReader implements RowCursor.Source {
                         + (e instanceof IllegalArgumentException ? e.getMessage() : e));
             }
         }
-        return Promise.of(new Outcome.Ok<>(true));
+        return Promises.ok(true);
     }
 
     private <T> Promise<T> failed(String problem) {

@@ -1,5 +1,6 @@
 package dev.gyre.stream.snapshot;
 
+import dev.gyre.stream.async.TaskLimit;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
@@ -20,12 +21,13 @@ final class BucketRequests implements Background {
 
     private final Background background;
     private final SnapshotLocation location;
-    private final ArrayDeque<Waiting<?>> waiting = new ArrayDeque<>();
-    private int running;
-    private boolean isStarting;
+private final TaskLimit running = new TaskLimit(MAX_RUNNING);
+    
+/** The number of requests that are running or waiting. */
+private int pending;
+
     private long answered;
 
-    private record Waiting<T>(Callable<T> work, Promise<T> promise) {}
 
     BucketRequests(Background background, SnapshotLocation location) {
         this.background = background;
@@ -34,46 +36,28 @@ final class BucketRequests implements Background {
 
     @Override
     public <T> Promise<T> run(Callable<T> work) {
-        if (waiting.size() >= MAX_WAITING) {
+        if (pending >= MAX_RUNNING + MAX_WAITING) {
             return Promise.of(StoreOutcomeFactory.failed(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
                     location + " is too slow: " + MAX_WAITING + " requests are waiting for it"));
         }
-        var promise = new Promise<T>();
-        waiting.add(new Waiting<>(work, promise));
-        startWaiting();
-        return promise;
+        pending++;
+VitalWork<T> vital = work::call;
+return running.run(() -> {
+var answer = background.run(vital);
+answer.whenDone(outcome -> {
+pending--;
+answered++;
+});
+return answer;
+});
     }
 
     /** Returns a number that changes with every finished request, or -1 if none is running. */
     long progress() {
-        return running == 0 ? -1 : answered;
+        return pending == 0 ? -1 : answered;
     }
 
-    private void startWaiting() {
-        if (isStarting) {
-            return; // a request finished synchronously, and the loop below continues
-        }
-        isStarting = true;
-        try {
-            while (running < MAX_RUNNING && !waiting.isEmpty()) {
-                start(waiting.remove());
-            }
-        } finally {
-            isStarting = false;
-        }
-    }
 
-    private <T> void start(Waiting<T> request) {
-        running++;
-        VitalWork<T> work = request.work::call;
-        background.run(work).whenDone(outcome -> finished(request, outcome));
-    }
 
-    private <T> void finished(Waiting<T> request, Outcome<T> outcome) {
-        running--;
-        answered++;
-        startWaiting();
-        request.promise.complete(outcome);
-    }
 }

@@ -1,5 +1,6 @@
 package dev.gyre.stream.snapshot;
 
+import dev.gyre.stream.async.Promises;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
@@ -208,7 +209,7 @@ public final class BucketSnapshots implements SnapshotStore {
      */
     @Override
     public Promise<Deleted> deleteAborted(String name) {
-        return folder.isPresent() ? delete(name) : Promise.of(new Outcome.Ok<>(new Deleted(name)));
+        return folder.isPresent() ? delete(name) : Promises.ok(new Deleted(name));
     }
 
     @Override

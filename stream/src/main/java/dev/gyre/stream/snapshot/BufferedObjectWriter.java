@@ -1,5 +1,6 @@
 package dev.gyre.stream.snapshot;
 
+import dev.gyre.stream.async.Promises;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import java.nio.ByteBuffer;
@@ -20,7 +21,7 @@ final class BufferedObjectWriter implements SnapshotStore.Writing {
     @Override
     public Promise<Integer> write(ByteBuffer bytes) {
         content.add(bytes);
-        return Promise.of(new Outcome.Ok<>(bytes.remaining()));
+        return Promises.ok(bytes.remaining());
     }
 
     @Override

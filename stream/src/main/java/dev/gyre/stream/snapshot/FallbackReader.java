@@ -1,5 +1,6 @@
 package dev.gyre.stream.snapshot;
 
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
@@ -29,9 +30,9 @@ public final class FallbackReader {
         var first = preferred;
         var second = other;
         return read.apply(first)
-                .then(outcome -> StoreOutcomeFactory.error(outcome)
+                .then(outcome -> Outcomes.error(outcome)
                         .map(firstError -> read.apply(second).then(retried -> {
-                            var secondError = StoreOutcomeFactory.error(retried);
+                            var secondError = Outcomes.error(retried);
                             if (secondError.isEmpty()) {
                                 preferred = second;
                                 other = first;

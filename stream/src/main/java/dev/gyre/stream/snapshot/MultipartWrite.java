@@ -1,5 +1,6 @@
 package dev.gyre.stream.snapshot;
 
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
@@ -97,7 +98,7 @@ final class MultipartWrite implements SnapshotStore.Writing {
 
     private void note(Outcome<?> outcome) {
         if (failure == null) {
-            failure = StoreOutcomeFactory.error(outcome).orElse(null);
+            failure = Outcomes.error(outcome).orElse(null);
         }
     }
 

@@ -79,18 +79,18 @@ public final class SnapshotPart {
             if (needed <= bytes.length) {
                 int from = bytes.length - needed;
                 var index = Arrays.copyOfRange(bytes, from, from + footer.length());
-                return Promise.of(new Outcome.Ok<>(PartFormat.index(index, object.name(), footer)));
+                return Promises.ok(PartFormat.index(index, object.name(), footer));
             }
             return thenParse(
                     store.read(object.name(), footer.offset(), footer.length()),
-                    index -> Promise.of(new Outcome.Ok<>(PartFormat.index(index, object.name(), footer))));
+                    index -> Promises.ok(PartFormat.index(index, object.name(), footer)));
         });
     }
 
     private static Promise<SnapshotPart> part(
             SnapshotStore store, List<SectionRef> index, SnapshotStore.Stored object) {
         var part = new SnapshotPart(store, index);
-        var opened = Promise.of(new Outcome.Ok<>(part));
+        var opened = Promises.ok(part);
         return part.find(Section.DATABASE_IMAGE)
                 .map(ref -> thenParse(part.readStored(ref), bytes -> {
                     part.use(DatabaseImage.read(new BytesIn(bytes, object.name())));
@@ -164,13 +164,9 @@ public final class SnapshotPart {
 
     /** Continues with the bytes of a successful read, turning a {@link CodecException} into a failed outcome. */
     private static <T> Promise<T> thenParse(Promise<byte[]> read, Function<byte[], Promise<T>> next) {
-        return read.then(outcome -> {
-            try {
-                return switch (outcome) {
-                    case Outcome.Ok<byte[]>(var bytes) -> next.apply(bytes);
-                    case Outcome.Failed<byte[]>(var error) -> Promise.of(new Outcome.Failed<>(error));
-                    case Outcome.Unknown<byte[]>(var error) -> Promise.of(new Outcome.Unknown<>(error));
-                };
+        return Promises.after(read, bytes -> {
+try {
+return next.apply(bytes);
             } catch (CodecException e) {
                 return Promise.of(
                         new Outcome.Failed<>(new RpcError(SnapshotStore.DAMAGED, String.valueOf(e.getMessage()))));
@@ -218,7 +214,7 @@ public final class SnapshotPart {
                                 + ref.section().operator() + "\", group "
                                 + ref.section().group());
             }
-            return Promise.of(new Outcome.Ok<>(bytes));
+            return Promises.ok(bytes);
         });
     }
 }

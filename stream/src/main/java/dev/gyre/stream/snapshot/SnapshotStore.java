@@ -1,5 +1,6 @@
 package dev.gyre.stream.snapshot;
 
+import dev.gyre.stream.async.Promises;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
@@ -79,7 +80,7 @@ public interface SnapshotStore {
      * @return a promise of the name; it fails with an explanation if the object is missing
      */
     default Promise<String> find(String name) {
-        return Promise.of(new Outcome.Ok<>(name));
+        return Promises.ok(name);
     }
 
 
@@ -113,7 +114,7 @@ public interface SnapshotStore {
      * @return a promise of whether the object has been stored. If not, the caller has to {@link #write} it
      */
     default Promise<Boolean> putLink(String name, Path file) {
-        return Promise.of(new Outcome.Ok<>(false));
+        return Promises.ok(false);
     }
 
     /**
@@ -122,7 +123,7 @@ public interface SnapshotStore {
      * @return a promise of whether {@code file} has been created. If not, the caller has to {@link #read} the object
      */
     default Promise<Boolean> getLink(String name, Path file) {
-        return Promise.of(new Outcome.Ok<>(false));
+        return Promises.ok(false);
     }
 
     /** Deletes an object. Deleting one that does not exist succeeds, so the call can be retried. */

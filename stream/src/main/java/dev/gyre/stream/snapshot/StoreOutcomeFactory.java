@@ -16,14 +16,6 @@ final class StoreOutcomeFactory {
         }
     }
 
-    /** Returns the error of a failed or unknown outcome. */
-    static Optional<RpcError> error(Outcome<?> outcome) {
-        return switch (outcome) {
-            case Outcome.Ok<?> ok -> Optional.empty();
-            case Outcome.Failed<?>(var error) -> Optional.of(error);
-            case Outcome.Unknown<?>(var error) -> Optional.of(error);
-        };
-    }
 
     static <T> Outcome<T> ok(T value) {
         return new Outcome.Ok<>(value);

@@ -1,5 +1,6 @@
-package dev.gyre.stream.checkpoint;
+package dev.gyre.stream.async;
 
+import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Message;
 import dev.gyre.core.Network;
 import dev.gyre.core.Outcome;
@@ -35,5 +36,10 @@ public final class Outcomes {
     /** Replies to {@code request} with the error of {@code promise}, or passes its value to {@code onValue}. */
     public static <T> void reply(Network<?> network, Message<?> request, Promise<T> promise, Consumer<T> onValue) {
         whenDone(promise, onValue, error -> network.reply(request, error));
+    }
+
+    /** Returns the error for a reply that was sent as a request. */
+    public static RpcError notARequest() {
+        return new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, and cannot be sent as a request");
     }
 }
