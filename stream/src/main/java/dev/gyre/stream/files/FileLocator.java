@@ -110,7 +110,7 @@ public final class FileLocator {
             return current.isPresent() ? FilePosition.START : unopened;
         }
         boolean readsAll = !unopened.isFirst();
-        var files = RotatedFiles.list(path, options.rotatedTo(), FilePosition.DISCOVERED);
+        var files = RotatedFiles.list(path, options.rotation().folders(), FilePosition.DISCOVERED);
         Predicate<FoundFile> isCopy = file -> files.current()
                 .filter(log -> !file.stat().isOlderThan(log.stat()) && file.beginsLike(log))
                 .isPresent();
@@ -162,7 +162,7 @@ public final class FileLocator {
         if (folder.isEmpty()
                 || file.name().startsWith(FileNameFilter.nameOf(target()))
                 || !folder.get().isInput(path.resolveSibling(file.name()))
-                || !options.rotatedTo().isEmpty()) {
+                || !options.rotation().folders().isEmpty()) {
             return true;
         }
         if (!folder.get().isInExcludedFolder(file.path())) {
@@ -184,14 +184,14 @@ public final class FileLocator {
     }
 
     private NavigableSet<String> namesAround() {
-        return folder.map(files -> files.namesAround(folderOfTarget(), options.rotatedTo()))
-                .orElseGet(() -> RotatedFiles.namesAround(folderOfTarget(), options.rotatedTo(), path::equals));
+        return folder.map(files -> files.namesAround(folderOfTarget(), options.rotation().folders()))
+                .orElseGet(() -> RotatedFiles.namesAround(folderOfTarget(), options.rotation().folders(), path::equals));
     }
 
     /** Returns the rotated files by their ids. */
     Map<Long, FoundFile> rotatedById() {
         var byId = new TreeMap<Long, FoundFile>();
-        RotatedFiles.list(path, options.rotatedTo(), FilePosition.START)
+        RotatedFiles.list(path, options.rotation().folders(), FilePosition.START)
                 .closestInTime()
                 .forEach(file -> byId.put(file.stat().id(), file));
         return byId;
@@ -204,7 +204,7 @@ public final class FileLocator {
      * @param own the place in the file that the partition is reading
      */
     Optional<Opened> locateLeft(FilePosition left, FileCursor own) {
-        var files = RotatedFiles.list(path, options.rotatedTo(), left);
+        var files = RotatedFiles.list(path, options.rotation().folders(), left);
         var opened =
                 files.withInode().filter(file -> left.identifies(file.stat())).flatMap(file -> open(file, left, false));
         if (opened.isEmpty()) {
@@ -237,7 +237,7 @@ public final class FileLocator {
      * @throws StorageException if that place is not known, unless the program allows the file to be read again
      */
     FilePosition edited(FilePosition position, FoundFile file) {
-        var files = RotatedFiles.list(path, options.rotatedTo(), position);
+        var files = RotatedFiles.list(path, options.rotation().folders(), position);
         var moved = FoundFile.at(file.path())
                 .filter(now -> file.stat().mayBe(now.stat()))
                 .flatMap(now -> afterEdit(position, now, files));
@@ -245,7 +245,7 @@ public final class FileLocator {
             warnEdited(position, moved.get());
             return position.withCursor(moved.get());
         }
-        if (!options.skipsLostLines()) {
+        if (!options.rotation().skipsLostLines()) {
             throw replaced(position, file);
         }
         warnLost("the part that was read up to offset " + position.offset()
@@ -347,7 +347,7 @@ public final class FileLocator {
                 || !mayHaveRotatedFiles()) {
             return;
         }
-        RotatedFiles.list(path, options.rotatedTo(), position).notOlder().stream()
+        RotatedFiles.list(path, options.rotation().folders(), position).notOlder().stream()
                 .filter(copy -> ownNames().addsOnlyNumbers(copy.name()) && !isInput(copy))
                 .filter(copy -> copy.stat().birth() >= position.file().modified())
                 .filter(copy -> copy.stat().modified() <= log.stat().modified() && has(copy, position.cursor()))
@@ -454,7 +454,7 @@ public final class FileLocator {
     }
 
     private Location search(FilePosition position, byte[] head) {
-        var files = RotatedFiles.list(path, options.rotatedTo(), position);
+        var files = RotatedFiles.list(path, options.rotation().folders(), position);
         if (position.cursor().isAtStart()) {
             return searchUnread(position, files);
         }
@@ -499,7 +499,7 @@ public final class FileLocator {
         boolean isBackup = RotatedNames.isBackup(file.name());
         return has(log.get(), position.cursor())
                 ? isBackup
-                : (isBackup && !options.skipsLostLines())
+                : (isBackup && !options.rotation().skipsLostLines())
                         || findTail(position, log.get()).isPresent();
     }
 
@@ -636,9 +636,9 @@ public final class FileLocator {
         }
         if (isLog(files)
                 && files.isTruncated()
-                && (options.skipsLostLines() || hasShrunk(files.current().orElseThrow(), position))) {
+                && (options.rotation().skipsLostLines() || hasShrunk(files.current().orElseThrow(), position))) {
             warnTruncated();
-        } else if (options.skipsLostLines()) {
+        } else if (options.rotation().skipsLostLines()) {
             warnLost("the file that was read up to offset " + position.offset()
                     + " cannot be found, so any further lines in it are lost");
         } else {
@@ -671,7 +671,7 @@ public final class FileLocator {
      * @param head the first bytes of that file
      */
     Successors successors(FilePosition position, byte[] head) {
-        var files = RotatedFiles.list(path, options.rotatedTo(), position);
+        var files = RotatedFiles.list(path, options.rotation().folders(), position);
         var file = files.withInode();
         if (file.isEmpty() && !position.cursor().isAtStart()) {
             var opened = openAny(position, files);
@@ -795,7 +795,7 @@ public final class FileLocator {
 
     /** Keeps a finding that stops the job, or only a notice if the program has asked to skip what is lost. */
     private void warnOfLoss(OperatorProblem code, String text) {
-        warnings.put(options.skipsLostLines() ? OperatorProblem.LOST_LINES_SKIPPED : code, text);
+        warnings.put(options.rotation().skipsLostLines() ? OperatorProblem.LOST_LINES_SKIPPED : code, text);
     }
 
     private StorageException readTwice(FilePosition position, FoundFile other) {

@@ -493,7 +493,7 @@ public final class FileSourcePartition<T> implements Source.Partition<T> {
         var sinceOwnWritten = later.size() > 1
                 ? sinceNextWritten
                 : own.map(file -> file.stat().quiet()).orElse(Duration.ZERO);
-        return options.rotationWait().minus(Collections.min(List.of(sinceNextWritten, sinceOwnWritten)));
+        return options.rotation().writeWait().minus(Collections.min(List.of(sinceNextWritten, sinceOwnWritten)));
     }
 
     /** Ends a poll at the end of a rotated file, which is found as {@code file}, while no later one has content. */
@@ -560,7 +560,7 @@ public final class FileSourcePartition<T> implements Source.Partition<T> {
                         file.path() + " has ended in an incomplete record for more than a minute,"
                                 + " which is not read until the rest is written. If the file is complete and only lacks a line"
                                 + " break, use lastLineAfter(…)")));
-        if (heldUp.minus(options.rotationWait()).compareTo(FOLLOWED_QUIET_PERIOD) > 0) {
+        if (heldUp.minus(options.rotation().writeWait()).compareTo(FOLLOWED_QUIET_PERIOD) > 0) {
             all.add(OperatorProblem.ROTATED_FILE_GROWING.problem(
                     path + " is not read yet, because the file that has been rotated from it is still being written;"
                             + " make all writers reopen the log after a rotation"));

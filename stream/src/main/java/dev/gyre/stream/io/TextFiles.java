@@ -235,7 +235,7 @@ public final class TextFiles implements Source<String> {
      * @param folder an absolute path, or one relative to the folder of the log
      */
     public TextFiles rotatedTo(Path folder) {
-        return new TextFiles(options.withRotatedTo(folder));
+        return new TextFiles(options.withRotation(options.rotation().withFolder(folder)));
     }
 
     /**
@@ -245,7 +245,7 @@ public final class TextFiles implements Source<String> {
      * @since 0.6.0
      */
     public TextFiles fromOldestRotated() {
-        return new TextFiles(options.withIncludesRotated());
+        return new TextFiles(options.withRotation(options.rotation().withIncludesRotated()));
     }
 
     /**
@@ -263,7 +263,7 @@ public final class TextFiles implements Source<String> {
         if (wait.isNegative()) {
             throw new IllegalArgumentException("rotationWait: the time must not be negative, but was " + wait);
         }
-        return new TextFiles(options.withRotationWait(wait));
+        return new TextFiles(options.withRotation(options.rotation().withWriteWait(wait)));
     }
 
     /**
@@ -274,7 +274,7 @@ public final class TextFiles implements Source<String> {
      * {@code copytruncate}, and after a file was deleted with unread lines. By default the job stops instead.
      */
     public TextFiles skippingLostLines() {
-        return new TextFiles(options.withSkipsLostLines());
+        return new TextFiles(options.withRotation(options.rotation().withSkipsLostLines()));
     }
 
     /** Returns a source of the records that {@code format} makes of these files. Set all other options first. */
