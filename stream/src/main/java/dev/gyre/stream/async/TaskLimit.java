@@ -1,11 +1,11 @@
 package dev.gyre.stream.async;
 
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import dev.gyre.core.Promise;
-import java.util.ArrayDeque;
 import java.util.function.Supplier;
 
 /** A limit on the asynchronous tasks that run at a time. The others wait in order; the caller bounds their number. */

@@ -3,7 +3,6 @@ package dev.gyre.stream.checkpoint;
 import static dev.gyre.stream.async.Promises.after;
 import static dev.gyre.stream.async.Promises.all;
 
-import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.async.Promises;

@@ -1,9 +1,9 @@
 package dev.gyre.stream.checkpoint;
 
-import dev.gyre.stream.async.Outcomes;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.log.SafeLogger;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.async.TaskLimit;
 import dev.gyre.stream.control.ClusterIdentity;
@@ -259,8 +259,7 @@ public final class FileCatalogue {
         private Promise<Integer> sweepAll() {
             boolean hasAborted =
                     firstUndecided > last.map(CommittedSnapshot::snapshot).orElse(0L) + 1;
-            Promise<Predicate<Span>> aborted =
-                    hasAborted ? ruledOut(store) : Promises.ok(span -> false);
+            Promise<Predicate<Span>> aborted = hasAborted ? ruledOut(store) : Promises.ok(span -> false);
             return Promises.after(aborted, isRuledOut -> listAndDelete(name -> isObsolete(name, isRuledOut)))
                     .map(listed -> {
                         reportMissing(listed);

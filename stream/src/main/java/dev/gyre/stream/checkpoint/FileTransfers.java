@@ -1,13 +1,13 @@
 package dev.gyre.stream.checkpoint;
 
-import dev.gyre.stream.async.Promises;
-import dev.gyre.stream.async.Outcomes;
 import static dev.gyre.stream.async.Promises.after;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.stream.async.Outcomes;
+import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.async.TaskLimit;
 import dev.gyre.stream.rows.DatabaseImage.StoredFile;
 import dev.gyre.stream.snapshot.Background;

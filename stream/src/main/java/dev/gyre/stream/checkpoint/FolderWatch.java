@@ -1,10 +1,10 @@
 package dev.gyre.stream.checkpoint;
 
-import dev.gyre.stream.async.Outcomes;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.log.SafeLogger;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.JobPhase;

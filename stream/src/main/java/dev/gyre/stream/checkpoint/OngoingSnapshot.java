@@ -1,7 +1,7 @@
 package dev.gyre.stream.checkpoint;
 
-import dev.gyre.stream.async.Outcomes;
 import dev.gyre.core.Promise;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.codec.BytesOut;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.control.SnapshotPart;

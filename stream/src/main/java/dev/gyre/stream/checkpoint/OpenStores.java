@@ -1,11 +1,11 @@
 package dev.gyre.stream.checkpoint;
 
-import dev.gyre.stream.async.Promises;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.snapshot.BucketSnapshots;
 import dev.gyre.stream.snapshot.ReplicatedSnapshots;
 import dev.gyre.stream.snapshot.SnapshotLocation;
@@ -77,7 +77,6 @@ final class OpenStores {
         public Promise<Stored> put(String name, List<ByteBuffer> content) {
             return missing();
         }
-
 
         @Override
         public Promise<byte[]> read(String name, long offset, int length) {

@@ -1,6 +1,5 @@
 package dev.gyre.stream.checkpoint;
 
-import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.rows.DatabaseImage;

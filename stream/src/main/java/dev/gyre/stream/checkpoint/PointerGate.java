@@ -1,9 +1,9 @@
 package dev.gyre.stream.checkpoint;
 
-import dev.gyre.stream.async.Outcomes;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.log.SafeLogger;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlEntry;
 import dev.gyre.stream.control.ControlState;

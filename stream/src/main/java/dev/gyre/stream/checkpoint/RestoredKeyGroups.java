@@ -1,6 +1,5 @@
 package dev.gyre.stream.checkpoint;
 
-import java.util.function.BiConsumer;
 import dev.gyre.stream.api.OperatorFailure;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.codec.BytesIn;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -156,26 +156,26 @@ final class RestoredKeyGroups {
         return sections.computeIfAbsent(operator, first -> new StoredGroups());
     }
 
-void openLater(List<KeyedStateOperator<?>> operators, Assignment assignment, int worker) {
-for (var operator : operators) {
-announceTypes(operator, operator::expect);
-loaders.add(new Loader(operator, assignment, worker));
-}
-}
+    void openLater(List<KeyedStateOperator<?>> operators, Assignment assignment, int worker) {
+        for (var operator : operators) {
+            announceTypes(operator, operator::expect);
+            loaders.add(new Loader(operator, assignment, worker));
+        }
+    }
 
-void expectHandedOver(List<KeyedStateOperator<?>> operators) {
-operators.forEach(operator -> announceTypes(operator, operator::expectHandedOver));
-}
+    void expectHandedOver(List<KeyedStateOperator<?>> operators) {
+        operators.forEach(operator -> announceTypes(operator, operator::expectHandedOver));
+    }
 
-/** Passes its stored types to an operator, and to {@code expect} if the program has to be checked against them. */
-private void announceTypes(KeyedStateOperator<?> operator, BiConsumer<StateTypeSignature, Types> expect) {
-var signature = signature(operator.name());
-operator.rememberTypes(signature);
-if (needsCheck(signature)) {
-expect.accept(signature, types);
-expecting.add(operator);
-}
-}
+    /** Passes its stored types to an operator, and to {@code expect} if the program has to be checked against them. */
+    private void announceTypes(KeyedStateOperator<?> operator, BiConsumer<StateTypeSignature, Types> expect) {
+        var signature = signature(operator.name());
+        operator.rememberTypes(signature);
+        if (needsCheck(signature)) {
+            expect.accept(signature, types);
+            expecting.add(operator);
+        }
+    }
 
     private boolean needsCheck(StateTypeSignature signature) {
         return isFromEarlierRun || !(signature.isEmpty() || signature.isConfirmed());

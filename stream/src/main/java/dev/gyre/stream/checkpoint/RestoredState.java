@@ -1,7 +1,7 @@
 package dev.gyre.stream.checkpoint;
 
-import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.codec.BytesIn;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueReader;
@@ -225,7 +225,6 @@ public final class RestoredState {
     public void markFromEarlierRun() {
         keyGroups.markFromEarlierRun();
     }
-
 
     /** Queues the key groups of {@code worker} to be loaded into the operators by {@link #openSome}. */
     public void openLater(List<KeyedStateOperator<?>> operators, Assignment assignment, int worker) {

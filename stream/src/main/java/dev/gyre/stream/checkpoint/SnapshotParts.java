@@ -1,10 +1,10 @@
 package dev.gyre.stream.checkpoint;
 
-import dev.gyre.stream.async.Outcomes;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.log.SafeLogger;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.control.Report;

@@ -1,7 +1,5 @@
 package dev.gyre.stream.checkpoint;
 
-import dev.gyre.stream.async.Promises;
-import dev.gyre.stream.async.Outcomes;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
@@ -10,6 +8,8 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.async.Outcomes;
+import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.control.ClusterIdentity;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
@@ -347,7 +347,6 @@ public final class SnapshotRouter implements SnapshotStore {
     public Promise<String> find(String name) {
         return running().find(name);
     }
-
 
     @Override
     public Promise<byte[]> read(String name, long offset, int length) {

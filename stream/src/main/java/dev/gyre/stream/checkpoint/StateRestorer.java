@@ -1,13 +1,12 @@
 package dev.gyre.stream.checkpoint;
 
-import dev.gyre.stream.async.Outcomes;
-import java.util.function.Supplier;
-import dev.gyre.stream.async.TaskLimit;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.async.Promises;
+import dev.gyre.stream.async.TaskLimit;
 import dev.gyre.stream.codec.BytesIn;
 import dev.gyre.stream.codec.CodecException;
 import dev.gyre.stream.codec.Types;
@@ -30,6 +29,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The reader of a snapshot for one worker. It compares the manifest with the program, reads the sections that belong to no key from every part, and then
@@ -40,8 +40,8 @@ public final class StateRestorer {
     /** The files of a part are fetched if the worker needs one in this many of their bytes. Fewer are read from the store. */
     private static final int MAX_BYTES_PER_NEEDED = 8;
 
-/** The most concurrent reads of one part, which may have tens of thousands of sections. It keeps a store with high latency busy. */
-private static final int MAX_READS = 64;
+    /** The most concurrent reads of one part, which may have tens of thousands of sections. It keeps a store with high latency busy. */
+    private static final int MAX_READS = 64;
 
     private final Plan plan;
     private final SnapshotStore store;

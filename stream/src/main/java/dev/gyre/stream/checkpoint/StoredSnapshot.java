@@ -1,9 +1,9 @@
 package dev.gyre.stream.checkpoint;
 
-import dev.gyre.stream.async.Promises;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.manifest.Manifest;
 import dev.gyre.stream.manifest.StoredState;
@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.function.Function;
 
 /**
  * A committed snapshot whose indexes and manifests have been read, but none of its state.
@@ -28,7 +27,8 @@ public record StoredSnapshot(List<SnapshotPart> parts, StoredState state) {
 
     /** Reads the index and the manifest of every part. The promise fails with the first error of the store. */
     public static Promise<StoredSnapshot> open(SnapshotStore store, CommittedSnapshot snapshot) {
-        return Promises.after(openParts(store, snapshot), parts -> { var manifests = parts.stream()
+        return Promises.after(openParts(store, snapshot), parts -> {
+            var manifests = parts.stream()
                     .flatMap(part -> part.find(MANIFEST).map(part::read).stream())
                     .toList();
             return Promises.after(Promises.all(manifests), bytes -> Promise.of(decode(parts, bytes)));
@@ -36,26 +36,27 @@ public record StoredSnapshot(List<SnapshotPart> parts, StoredState state) {
     }
 
     /** Reads {@code sections} from every part that has them. The promise fails with the first error of the store. */
-static Promise<List<Map.Entry<Section, byte[]>>> read(SnapshotStore store, CommittedSnapshot snapshot, List<Section> sections) {
-return Promises.after(openParts(store, snapshot), parts -> read(parts, sections));
-}
+    static Promise<List<Map.Entry<Section, byte[]>>> read(
+            SnapshotStore store, CommittedSnapshot snapshot, List<Section> sections) {
+        return Promises.after(openParts(store, snapshot), parts -> read(parts, sections));
+    }
 
-/** Reads these sections from each part that has them. */
-public static Promise<List<Map.Entry<Section, byte[]>>> read(List<SnapshotPart> parts, List<Section> sections) {
-var reads = new ArrayList<Promise<Map.Entry<Section, byte[]>>>();
-for (var part : parts) {
-for (var section : sections) {
-part.find(section).ifPresent(ref -> reads.add(part.read(ref).map(bytes -> Map.entry(section, bytes))));
-}
-}
-return Promises.all(reads);
-}
+    /** Reads these sections from each part that has them. */
+    public static Promise<List<Map.Entry<Section, byte[]>>> read(List<SnapshotPart> parts, List<Section> sections) {
+        var reads = new ArrayList<Promise<Map.Entry<Section, byte[]>>>();
+        for (var part : parts) {
+            for (var section : sections) {
+                part.find(section).ifPresent(ref -> reads.add(part.read(ref).map(bytes -> Map.entry(section, bytes))));
+            }
+        }
+        return Promises.all(reads);
+    }
 
     private static Promise<List<SnapshotPart>> openParts(SnapshotStore store, CommittedSnapshot snapshot) {
         return Promises.all(snapshot.parts().stream()
-                .map(part -> SnapshotPart.open(store, new SnapshotStore.Stored(part.object(), part.bytes()))).toList());
+                .map(part -> SnapshotPart.open(store, new SnapshotStore.Stored(part.object(), part.bytes())))
+                .toList());
     }
-
 
     private static Outcome<StoredSnapshot> decode(List<SnapshotPart> parts, List<byte[]> manifests) {
         Optional<Manifest> manifest;

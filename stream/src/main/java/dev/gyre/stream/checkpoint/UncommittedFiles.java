@@ -1,7 +1,7 @@
 package dev.gyre.stream.checkpoint;
 
-import dev.gyre.stream.async.Outcomes;
 import dev.gyre.core.log.SafeLogger;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.checkpoint.FileCatalogue.Span;
 import java.util.Collection;
 import java.util.TreeMap;

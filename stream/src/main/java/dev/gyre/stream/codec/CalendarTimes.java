@@ -42,7 +42,6 @@ final class CalendarTimes {
         return KINDS.stream().map(Kind::type);
     }
 
-
     private static int kind(Class<?> type) {
         for (int i = 0; i < KINDS.size(); i++) {
             if (KINDS.get(i).type == type) {

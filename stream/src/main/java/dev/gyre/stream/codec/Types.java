@@ -21,7 +21,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -221,8 +220,6 @@ public final class Types {
         byName.forEach((name, form) -> shapes.put(name, TypeShape.of(form, this)));
         return shapes;
     }
-
-
 
     /** Returns the number of registered types, not counting the built-in ones. */
     public int registered() {

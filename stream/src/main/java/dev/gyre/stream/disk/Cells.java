@@ -61,7 +61,7 @@ final class Cells implements SortedCells {
     }
 
     @Override
-public @Nullable Cell get(Object sortKey) {
+    public @Nullable Cell get(Object sortKey) {
         return at(search(sortKey));
     }
 

@@ -279,7 +279,6 @@ public abstract class DiskRows<R extends KeyRow> implements GroupState {
         }
     }
 
-
     /**
      * Reports the types of all that this key group has stored in this generation. A listener sees only two keys, but a misplaced one
      * if there is any.
@@ -310,10 +309,9 @@ public abstract class DiskRows<R extends KeyRow> implements GroupState {
         } else {
             writeBack();
             var rows = new RowsReference(0, 0, storedRows, range, pageRange(), new byte[0]);
-requireKeys(rows.expand(preamble(), cache.database()::scan, out), rows.keys());
+            requireKeys(rows.expand(preamble(), cache.database()::scan, out), rows.keys());
         }
     }
-
 
     static void requireKeys(long found, long expected) {
         if (found != expected) {

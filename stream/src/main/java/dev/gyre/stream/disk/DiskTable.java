@@ -133,8 +133,6 @@ final class DiskTable extends DiskRows<DiskTable.Entry> implements StateTable {
         return size;
     }
 
-
-
     @Override
     public ValueFormat format() {
         return format;

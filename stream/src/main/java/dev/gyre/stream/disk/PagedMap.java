@@ -84,7 +84,7 @@ final class PagedMap implements SortedCells {
     }
 
     @Override
-public @Nullable Cell get(Object sortKey) {
+    public @Nullable Cell get(Object sortKey) {
         var floor = floor(sortKey);
         return floor == null ? null : page(floor).cells.get(sortKey);
     }

@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Cells in the order of their keys. */
 sealed interface SortedCells permits Cells, PagedMap {
-/** Returns the cell with this key, or null if there is none. */
-@Nullable Cell get(Object sortKey);
+    /** Returns the cell with this key, or null if there is none. */
+    @Nullable Cell get(Object sortKey);
 
     /** Returns the nearest cell in one direction, or the first in that direction if {@code from} is null. */
     @Nullable Cell seek(@Nullable Object from, boolean isAscending, boolean isInclusive);

@@ -184,8 +184,10 @@ public final class FileLocator {
     }
 
     private NavigableSet<String> namesAround() {
-        return folder.map(files -> files.namesAround(folderOfTarget(), options.rotation().folders()))
-                .orElseGet(() -> RotatedFiles.namesAround(folderOfTarget(), options.rotation().folders(), path::equals));
+        return folder.map(files ->
+                        files.namesAround(folderOfTarget(), options.rotation().folders()))
+                .orElseGet(() -> RotatedFiles.namesAround(
+                        folderOfTarget(), options.rotation().folders(), path::equals));
     }
 
     /** Returns the rotated files by their ids. */
@@ -636,7 +638,8 @@ public final class FileLocator {
         }
         if (isLog(files)
                 && files.isTruncated()
-                && (options.rotation().skipsLostLines() || hasShrunk(files.current().orElseThrow(), position))) {
+                && (options.rotation().skipsLostLines()
+                        || hasShrunk(files.current().orElseThrow(), position))) {
             warnTruncated();
         } else if (options.rotation().skipsLostLines()) {
             warnLost("the file that was read up to offset " + position.offset()

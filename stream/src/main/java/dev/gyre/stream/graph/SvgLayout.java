@@ -45,7 +45,7 @@ final class SvgLayout {
         double preferredRank;
 
         Node(int column, int width, int height) {
-            
+
             this.column = column;
             this.width = width;
             this.height = height;
@@ -149,7 +149,7 @@ final class SvgLayout {
         var path = new ArrayList<Node>();
         path.add(nodes.get(arrow.from()));
         for (int column = nodes.get(arrow.from()).column + 1; column < nodes.get(arrow.to()).column; column++) {
-            path.add(place(new Node( column, 0, LANE)));
+            path.add(place(new Node(column, 0, LANE)));
         }
         path.add(nodes.get(arrow.to()));
         links.add(new Link(arrow, path));

@@ -159,7 +159,8 @@ public final class FileSource<T> implements Source<T> {
                 name,
                 position.map(stored -> FilePosition.of(stored, file))
                         .orElseGet(() -> listed(
-                                name, options.rotation().includesRotated() ? FilePosition.DISCOVERED : FilePosition.START)));
+                                name,
+                                options.rotation().includesRotated() ? FilePosition.DISCOVERED : FilePosition.START)));
     }
 
     /** Opens a new file of a folder. If it is a log that has been rotated already, its rotated files are read first. */

@@ -47,10 +47,10 @@ record OperatorIndex(Map<Integer, StoredGroup> groups, int shift, StateTypeSigna
     }
 
     /** Starts to read the sections with the operator's types and watermark from all parts. */
-static Promise<List<Map.Entry<Section, byte[]>>> readDescription(StoredSnapshot snapshot, String operator) {
-var sections = List.of(new Section(operator, Section.NO_GROUP), new Section("", Section.NO_GROUP));
-return StoredSnapshot.read(snapshot.parts(), sections);
-}
+    static Promise<List<Map.Entry<Section, byte[]>>> readDescription(StoredSnapshot snapshot, String operator) {
+        var sections = List.of(new Section(operator, Section.NO_GROUP), new Section("", Section.NO_GROUP));
+        return StoredSnapshot.read(snapshot.parts(), sections);
+    }
 
     /**
      * Builds the index of an operator.

@@ -1,10 +1,8 @@
 package dev.gyre.stream.lookup;
 
-import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
-import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.query.QueryMessage;
@@ -39,8 +37,7 @@ public final class QueryService implements Service<QueryMessage, Void> {
             switch (message.payload()) {
                 case QueryMessage.JobQuery query ->
                     Outcomes.reply(network, message, job(query.job()).answer(query), ok -> network.reply(message, ok));
-                case QueryMessage.JobQueryOk reply ->
-                    throw Outcomes.notARequest();
+                case QueryMessage.JobQueryOk reply -> throw Outcomes.notARequest();
             }
         }
     }

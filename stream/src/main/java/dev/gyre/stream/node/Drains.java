@@ -1,8 +1,8 @@
 package dev.gyre.stream.node;
 
-import dev.gyre.stream.async.Promises;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Observation;
 import java.util.List;

@@ -67,7 +67,6 @@ public final class JobConsole implements Service<JobControl, Void> {
         }
     }
 
-
     /** Returns a request id that is unique for the job. The time distinguishes it from ids used before a restart. */
     private String nextId() {
         return node.nodeId() + "-" + node.nowNanos() + "-" + ++lastRequest;

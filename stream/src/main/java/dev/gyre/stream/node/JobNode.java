@@ -25,10 +25,10 @@ import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.storage.EntryCodec;
 import dev.gyre.stream.api.ResultProblem;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.autoscale.AutoscalerSettings;
 import dev.gyre.stream.checkpoint.DamagedObjects;
-import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.checkpoint.PartChecks;
 import dev.gyre.stream.checkpoint.SnapshotParts;
 import dev.gyre.stream.checkpoint.SnapshotRouter;
@@ -413,7 +413,6 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
             }
         }
     }
-
 
     /**
      * Makes the job start from {@code savepoint}, if present, unless it has run before. Call this right after

@@ -122,7 +122,6 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
         }
     }
 
-
     private void answer(Message<MembershipAdminMessage> message, Promise<MembershipAdminMessage> promise) {
         Outcomes.reply(
                 node.network(), message, promise, answer -> node.network().reply(message, answer));

@@ -151,8 +151,7 @@ public final class NodeHandle implements JobHandle {
         var names = List.copyOf(nodes);
         return change(TIMEOUT, id -> switch (job.numbersOf(names)) {
             case Outcome.Ok<List<Integer>>(var workers) -> pursue(new Request.RescaleOnto(id, workers));
-            case Outcome.Failed<List<Integer>>(var error) ->
-                Promises.ok(Answered.refused(id, error.problem()));
+            case Outcome.Failed<List<Integer>>(var error) -> Promises.ok(Answered.refused(id, error.problem()));
             case Outcome.Unknown<List<Integer>>(var error) -> Promise.of(new Outcome.Unknown<>(error));
         });
     }

@@ -1,12 +1,12 @@
 package dev.gyre.stream.node;
 
-import dev.gyre.stream.async.Promises;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.raft.membership.ReplyTimeouts;
 import dev.gyre.stream.api.OperatorProblem;
+import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlState;

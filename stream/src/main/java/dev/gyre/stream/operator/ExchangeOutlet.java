@@ -1,14 +1,14 @@
 package dev.gyre.stream.operator;
 
-import java.util.Optional;
-import java.util.Arrays;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.Batch;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Rescale;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -104,14 +104,15 @@ public final class ExchangeOutlet extends Terminal {
         var routes = new Peer[assignment.groups()];
         for (int group = 0; group < routes.length; group++) {
             int owner = assignment.owner(group);
-routes[group] = peer(owner).orElseThrow(() -> new InvariantViolation("edge " + edge + " does not lead to worker " + owner));
+            routes[group] = peer(owner)
+                    .orElseThrow(() -> new InvariantViolation("edge " + edge + " does not lead to worker " + owner));
         }
         return routes;
     }
 
-private Optional<Peer> peer(int worker) {
-return Arrays.stream(peers).filter(peer -> peer.worker == worker).findFirst();
-}
+    private Optional<Peer> peer(int worker) {
+        return Arrays.stream(peers).filter(peer -> peer.worker == worker).findFirst();
+    }
 
     /** Returns whether this outlet leads to another stage of the same worker. */
     public boolean isLocal() {
@@ -346,5 +347,4 @@ return Arrays.stream(peers).filter(peer -> peer.worker == worker).findFirst();
         peers = next.toArray(Peer[]::new);
         byGroup = routes(rescale.to());
     }
-
 }

@@ -1,19 +1,12 @@
 package dev.gyre.stream.operator;
 
 import dev.gyre.core.StorageException;
-import dev.gyre.core.log.FailureText;
-import dev.gyre.raft.core.Notice;
 import dev.gyre.stream.api.FailedRecord;
-import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.RawRecord;
 import dev.gyre.stream.api.TransientFailure;
 import dev.gyre.stream.errors.FailureShare;
-import dev.gyre.stream.state.DisplayText;
-import java.util.List;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /**
  * The implementation of {@code onError}: an operator that precedes a guarded operator and catches the failures of its
@@ -36,7 +29,6 @@ public final class FailedRecordSkipper extends FailureGuard {
         super(guarded, diverts, share);
         this.downstream = downstream;
         this.guardsSink = guardsSink;
-        
     }
 
     /**
@@ -109,9 +101,6 @@ public final class FailedRecordSkipper extends FailureGuard {
                 || PermanentFailure.in(thrown).isPresent();
     }
 
-
-
-
     @Override
     public long recordsOut(long recordsIn) {
         return (guardsSink ? recordsIn : next.recordsOut(recordsIn - failedRecords())) + divertedRecords();
@@ -122,12 +111,10 @@ public final class FailedRecordSkipper extends FailureGuard {
         return guardsSink ? 0 : next.lateRecords();
     }
 
-
     @Override
     public long currentWatermark(long inputWatermark) {
         return guardsSink ? inputWatermark : next.currentWatermark(inputWatermark);
     }
-
 
     /**
      * The guard for a join, which follows the join instead of preceding it. One record can produce many pairs, so the
@@ -151,14 +138,10 @@ public final class FailedRecordSkipper extends FailureGuard {
             next.record(key, hash, value, time);
         }
 
-
-
-
         @Override
         public long recordsOut(long recordsIn) {
             return recordsIn - failedRecords() + divertedRecords();
         }
-
     }
 
     /** The guard for a source, which directly follows it and takes the input that it rejects. */
@@ -187,14 +170,10 @@ public final class FailedRecordSkipper extends FailureGuard {
             }
         }
 
-
-
-
         @Override
         public long recordsOut(long recordsIn) {
             return recordsIn + divertedRecords();
         }
-
     }
 
     /** The branch that passes on only the records that have not failed. */

@@ -1,18 +1,14 @@
 package dev.gyre.stream.operator;
 
-import dev.gyre.core.StorageException;
 import dev.gyre.core.log.FailureText;
 import dev.gyre.raft.core.Notice;
 import dev.gyre.stream.api.FailedRecord;
 import dev.gyre.stream.api.OperatorProblem;
-import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.RawRecord;
-import dev.gyre.stream.api.TransientFailure;
 import dev.gyre.stream.errors.FailureShare;
 import dev.gyre.stream.state.DisplayText;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** The base class of the operators behind {@code onError}. It counts the failed records, and reports them in the job's status. */
@@ -64,6 +60,7 @@ abstract class FailureGuard extends Operator implements NoticeSource {
 
     @Override
     public final List<Notice> notices() {
-        return Stream.concat(notice().stream(), share.excess().map(excess -> new Notice(0, excess)).stream()).toList();
+        return Stream.concat(notice().stream(), share.excess().map(excess -> new Notice(0, excess)).stream())
+                .toList();
     }
 }

@@ -2,7 +2,6 @@ package dev.gyre.stream.operator;
 
 import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.Sink;
-import dev.gyre.stream.api.SinkFinding;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
@@ -240,5 +239,4 @@ public final class KeyOrderGate extends KeyedStateOperator<KeyOrderGate.Held> im
         var pending = writer.pendingOutput();
         return pending == PendingOutput.NONE && (heldBytes > 0 || hasBacklog) ? PendingOutput.SOME : pending;
     }
-
 }

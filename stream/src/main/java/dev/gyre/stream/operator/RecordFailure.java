@@ -17,7 +17,6 @@ public final class RecordFailure extends RuntimeException {
     private final boolean isSkippable;
     private @Nullable String origin;
 
-
     private RecordFailure(
             @Nullable Operator operator,
             Object record,
@@ -50,7 +49,6 @@ public final class RecordFailure extends RuntimeException {
                 ? known
                 : new RecordFailure(operator, record, false, isSkippable, thrown);
     }
-
 
     /**
      * Wraps an exception from a {@linkplain GuardedFunctions guarded function}, whose operator directly follows a

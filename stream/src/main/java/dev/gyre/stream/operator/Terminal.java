@@ -7,7 +7,6 @@ public abstract class Terminal extends Operator {
         super(null);
     }
 
-
     @Override
     public void watermark(long time) {}
 

@@ -29,9 +29,6 @@ final class ListView extends StateView implements ListState<Object> {
         return Optional.of(first.getValue());
     }
 
-
-
-
     @Override
     public Iterator<Object> iterator() {
         return new Walk<>(null, true, Map.Entry::getValue);

@@ -33,9 +33,6 @@ final class MapView extends StateView implements MapState<Object, Object> {
         removeEntry(checked(key));
     }
 
-
-
-
     @Override
     public Optional<Map.Entry<Object, Object>> first() {
         return Optional.ofNullable(seek(null, true, true));

@@ -65,8 +65,8 @@ abstract sealed class StateView permits ValueView, MapView, ListView {
 
     /** Returns whether the key has nothing in this state, or only what has expired. */
     public boolean isEmpty() {
-return seek(null, true, true) == null;
-}
+        return seek(null, true, true) == null;
+    }
 
     /** Returns the tag of the timers that sweep this state. Unlike the column, it is the same in every run. */
     final long sweepTag() {
@@ -135,7 +135,7 @@ return seek(null, true, true) == null;
     }
 
     /** Removes all that the key has in this state. */
-public void clear() {
+    public void clear() {
         cursor.expiries.forget(column, cursor.key());
         cursor.lent.forgetAll(column);
         cursor.updates().clear(column);

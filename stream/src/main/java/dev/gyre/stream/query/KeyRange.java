@@ -5,7 +5,6 @@ import dev.gyre.core.Internal;
 import dev.gyre.stream.api.MapState;
 import dev.gyre.stream.codec.StateJson;
 import dev.gyre.stream.state.DisplayText;
-import dev.gyre.stream.state.SortKeys;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -140,7 +139,6 @@ public final class KeyRange {
     public Optional<Object> upperKey() {
         return upper.map(Bound::key);
     }
-
 
     /**
      * Internal. Returns whether {@code key} is within the bounds, in the order of a job's keys.

@@ -1,11 +1,9 @@
 package dev.gyre.stream.snapshot;
 
-import dev.gyre.stream.async.TaskLimit;
 import dev.gyre.core.ErrorCode;
-import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.loop.VitalWork;
-import java.util.ArrayDeque;
+import dev.gyre.stream.async.TaskLimit;
 import java.util.concurrent.Callable;
 
 /**
@@ -21,13 +19,12 @@ final class BucketRequests implements Background {
 
     private final Background background;
     private final SnapshotLocation location;
-private final TaskLimit running = new TaskLimit(MAX_RUNNING);
-    
-/** The number of requests that are running or waiting. */
-private int pending;
+    private final TaskLimit running = new TaskLimit(MAX_RUNNING);
+
+    /** The number of requests that are running or waiting. */
+    private int pending;
 
     private long answered;
-
 
     BucketRequests(Background background, SnapshotLocation location) {
         this.background = background;
@@ -42,22 +39,19 @@ private int pending;
                     location + " is too slow: " + MAX_WAITING + " requests are waiting for it"));
         }
         pending++;
-VitalWork<T> vital = work::call;
-return running.run(() -> {
-var answer = background.run(vital);
-answer.whenDone(outcome -> {
-pending--;
-answered++;
-});
-return answer;
-});
+        VitalWork<T> vital = work::call;
+        return running.run(() -> {
+            var answer = background.run(vital);
+            answer.whenDone(outcome -> {
+                pending--;
+                answered++;
+            });
+            return answer;
+        });
     }
 
     /** Returns a number that changes with every finished request, or -1 if none is running. */
     long progress() {
         return pending == 0 ? -1 : answered;
     }
-
-
-
 }

@@ -1,12 +1,11 @@
 package dev.gyre.stream.snapshot;
 
-import dev.gyre.stream.async.Promises;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Internal;
-import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Storage;
+import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.snapshot.FolderBucket.Kind;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -172,7 +171,6 @@ public final class BucketSnapshots implements SnapshotStore {
     private boolean is(Kind kind) {
         return folder.filter(own -> own.kind() == kind).isPresent();
     }
-
 
     @Override
     public Promise<byte[]> read(String name, long offset, int length) {

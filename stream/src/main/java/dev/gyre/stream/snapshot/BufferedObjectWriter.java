@@ -1,8 +1,7 @@
 package dev.gyre.stream.snapshot;
 
-import dev.gyre.stream.async.Promises;
-import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.stream.async.Promises;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

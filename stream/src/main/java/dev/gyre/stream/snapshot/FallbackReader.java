@@ -1,11 +1,11 @@
 package dev.gyre.stream.snapshot;
 
-import dev.gyre.stream.async.Outcomes;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.stream.async.Outcomes;
 import java.util.function.Function;
 
 /**

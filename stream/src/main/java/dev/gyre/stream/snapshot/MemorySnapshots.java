@@ -92,7 +92,6 @@ public final class MemorySnapshots {
         return StoreOutcomeFactory.ok(new SnapshotStore.Stored(name, sums.size()));
     }
 
-
     private synchronized Outcome<byte[]> read(String name, long offset, int length) {
         var object = objects.get(name);
         if (object == null) {
@@ -137,7 +136,6 @@ public final class MemorySnapshots {
             Storage.checkName(name);
             return done(MemorySnapshots.this.put(name, content));
         }
-
 
         @Override
         public Promise<byte[]> read(String name, long offset, int length) {

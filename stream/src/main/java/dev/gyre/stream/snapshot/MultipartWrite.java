@@ -1,11 +1,11 @@
 package dev.gyre.stream.snapshot;
 
-import dev.gyre.stream.async.Outcomes;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.log.SafeLogger;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.snapshot.SnapshotStore.Stored;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

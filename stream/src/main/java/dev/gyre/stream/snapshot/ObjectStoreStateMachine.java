@@ -185,20 +185,20 @@ final class ObjectStoreStateMachine {
 
     // ---- reading
 
-
     Outcome<byte[]> read(String name, long offset, int length) {
         var object = sealed.get(name);
         if (object == null) {
             return Outcome.of(StoreOutcomeFactory.missing(name));
         }
         if (offset > object.size() - length) {
-return StoreOutcomeFactory.tooShort(name, object.size(), offset, length);
-}
-var bytes = new byte[length];
-long damage = object.read(offset, bytes);
-return damage < 0 ? StoreOutcomeFactory.ok(bytes) : Outcome.of(StoreOutcomeFactory.damaged(name, damage, "checksum mismatch in a chunk"));
+            return StoreOutcomeFactory.tooShort(name, object.size(), offset, length);
+        }
+        var bytes = new byte[length];
+        long damage = object.read(offset, bytes);
+        return damage < 0
+                ? StoreOutcomeFactory.ok(bytes)
+                : Outcome.of(StoreOutcomeFactory.damaged(name, damage, "checksum mismatch in a chunk"));
     }
-
 
     List<String> names() {
         return List.copyOf(sealed.navigableKeySet());

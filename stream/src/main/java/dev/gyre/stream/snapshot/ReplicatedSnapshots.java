@@ -253,7 +253,6 @@ public final class ReplicatedSnapshots implements SnapshotStore {
         return host.node.random().nextLong() | Long.MIN_VALUE;
     }
 
-
     /** @hidden */
     @Override
     @Internal

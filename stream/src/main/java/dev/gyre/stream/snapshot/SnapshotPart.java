@@ -165,8 +165,8 @@ public final class SnapshotPart {
     /** Continues with the bytes of a successful read, turning a {@link CodecException} into a failed outcome. */
     private static <T> Promise<T> thenParse(Promise<byte[]> read, Function<byte[], Promise<T>> next) {
         return Promises.after(read, bytes -> {
-try {
-return next.apply(bytes);
+            try {
+                return next.apply(bytes);
             } catch (CodecException e) {
                 return Promise.of(
                         new Outcome.Failed<>(new RpcError(SnapshotStore.DAMAGED, String.valueOf(e.getMessage()))));

@@ -1,11 +1,11 @@
 package dev.gyre.stream.snapshot;
 
-import dev.gyre.stream.async.Promises;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
+import dev.gyre.stream.async.Promises;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -82,7 +82,6 @@ public interface SnapshotStore {
     default Promise<String> find(String name) {
         return Promises.ok(name);
     }
-
 
     /**
      * Reads and verifies {@code length} bytes of an object, starting at {@code offset}.

@@ -3,7 +3,6 @@ package dev.gyre.stream.snapshot;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
-import java.util.Optional;
 
 /** Creates the outcomes and errors that all stores in this package have in common. */
 final class StoreOutcomeFactory {
@@ -15,7 +14,6 @@ final class StoreOutcomeFactory {
                     "the offset and length of a read must not be negative, but were " + offset + " and " + length);
         }
     }
-
 
     static <T> Outcome<T> ok(T value) {
         return new Outcome.Ok<>(value);

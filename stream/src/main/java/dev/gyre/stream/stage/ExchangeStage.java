@@ -201,8 +201,8 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
         try {
             chain.keyedOperators().forEach(KeyedStateOperator::trimCaches);
         } catch (Exception | Error e) {
-throw failure(e);
-}
+            throw failure(e);
+        }
     }
 
     /** Processes one item or a part of one, whether or not the chain has room. Returns false if there is none. */
@@ -236,8 +236,8 @@ throw failure(e);
                 NonInlinedCall.run(() -> process(item, clock));
             }
         } catch (Exception | Error e) {
-throw failure(e);
-}
+            throw failure(e);
+        }
         busyNanos += clock.getAsLong() - before;
         hasUnflushed = true;
         return true;
@@ -249,11 +249,11 @@ throw failure(e);
     }
 
     /** Attributes a failure to an operator of this stage, unless it is a broken invariant. */
-final RuntimeException failure(Throwable thrown) {
-return thrown instanceof InvariantViolation violation ? violation : chain.failure(name(), thrown);
-}
+    final RuntimeException failure(Throwable thrown) {
+        return thrown instanceof InvariantViolation violation ? violation : chain.failure(name(), thrown);
+    }
 
-private long timersDueAt() {
+    private long timersDueAt() {
         long due = silence.dueNanos();
         boolean isSilent = due < Long.MAX_VALUE && intake.isIdle() && !intake.isRescaling() && !isEnded && !isLeaving;
         return isSilent && chain.isReady() ? due : Long.MAX_VALUE;

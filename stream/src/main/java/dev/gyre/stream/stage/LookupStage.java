@@ -1,6 +1,5 @@
 package dev.gyre.stream.stage;
 
-import dev.gyre.core.InvariantViolation;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Rescale;
 import dev.gyre.stream.graph.Plan;
@@ -89,8 +88,8 @@ public final class LookupStage extends ExchangeStage {
                 return hadItem;
             }
         } catch (Exception | Error e) {
-throw failure(e);
-}
+            throw failure(e);
+        }
         busyNanos += clock.getAsLong() - before;
         hasUnflushed = true;
         return true;

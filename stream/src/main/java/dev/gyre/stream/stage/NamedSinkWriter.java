@@ -1,13 +1,13 @@
 package dev.gyre.stream.stage;
 
-import dev.gyre.stream.operator.KeyOrderGate;
-import org.jspecify.annotations.Nullable;
 import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkFinding;
+import dev.gyre.stream.operator.KeyOrderGate;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -51,7 +51,9 @@ final class NamedSinkWriter implements Sink.Writer<Object> {
 
     @Override
     public PendingOutput pendingOutput() {
-        return fullUntil != 0 ? PendingOutput.FULL : ConnectorCalls.get(sink, () -> gate == null ? writer.pendingOutput() : gate.pendingOutput(writer));
+        return fullUntil != 0
+                ? PendingOutput.FULL
+                : ConnectorCalls.get(sink, () -> gate == null ? writer.pendingOutput() : gate.pendingOutput(writer));
     }
 
     /** Reports a failure as the notice, because the status is also collected while a failed worker is closed. */
@@ -83,9 +85,9 @@ final class NamedSinkWriter implements Sink.Writer<Object> {
     @Override
     public Optional<Object> prepare(long snapshot) {
         fullUntil = Math.min(fullUntil, snapshot);
-if (gate != null) {
-gate.sinkPrepares(snapshot);
-}
+        if (gate != null) {
+            gate.sinkPrepares(snapshot);
+        }
         return ConnectorCalls.get(sink, () -> writer.prepare(snapshot));
     }
 
@@ -93,11 +95,11 @@ gate.sinkPrepares(snapshot);
     public void committed(long snapshot) {
         fullUntil = fullUntil <= snapshot ? 0 : fullUntil;
         ConnectorCalls.run(sink, () -> {
-writer.committed(snapshot);
-if (gate != null && gate.sinkCommitted(snapshot)) {
-writer.flush();
-}
-});
+            writer.committed(snapshot);
+            if (gate != null && gate.sinkCommitted(snapshot)) {
+                writer.flush();
+            }
+        });
     }
 
     @Override

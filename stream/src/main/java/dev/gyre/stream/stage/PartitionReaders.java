@@ -91,7 +91,6 @@ public final class PartitionReaders {
         }
     }
 
-
     /** Creates readers that do not poll a partition while {@code isPaused} holds for its name. */
     @SuppressWarnings("unchecked") // the graph was built with matching types
     public PartitionReaders(

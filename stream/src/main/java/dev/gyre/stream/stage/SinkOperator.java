@@ -1,11 +1,11 @@
 package dev.gyre.stream.stage;
 
-import dev.gyre.stream.operator.RecordFailure;
 import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.api.SinkFinding;
 import dev.gyre.stream.operator.KeyOrderGate;
+import dev.gyre.stream.operator.RecordFailure;
 import dev.gyre.stream.operator.Terminal;
 import java.util.Objects;
 
@@ -90,8 +90,6 @@ public final class SinkOperator extends Terminal {
         return named.statusFinding().map(SinkFinding::records).orElse(0L);
     }
 
-
-
     @Override
     public void record(Object key, int hash, Object value, long time) {
         try {
@@ -101,8 +99,6 @@ public final class SinkOperator extends Terminal {
             throw RecordFailure.of(this, value, e);
         }
     }
-
-
 
     @Override
     public void end() {

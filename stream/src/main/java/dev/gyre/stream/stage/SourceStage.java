@@ -1,6 +1,5 @@
 package dev.gyre.stream.stage;
 
-import java.util.function.Consumer;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.exchange.Item;
@@ -24,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -74,7 +74,7 @@ public final class SourceStage extends Stage {
         this.stampers = chain.stampers();
         this.output = chain.sourceOutput();
         Consumer<String> onFinished = partition -> listener.partitionFinished(name, partition);
-this.partitions = new PartitionReaders(name, source, output, onFinished, chain, times, chain::isPaused);
+        this.partitions = new PartitionReaders(name, source, output, onFinished, chain, times, chain::isPaused);
         partitions.setFeedsState(StageTraits.feedsState(plan.root()));
     }
 

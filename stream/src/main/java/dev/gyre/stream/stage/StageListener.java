@@ -1,6 +1,5 @@
 package dev.gyre.stream.stage;
 
-import dev.gyre.stream.graph.Plan;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,7 +1,5 @@
 package dev.gyre.stream.window;
 
-import java.util.stream.LongStream;
-import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Spans;
@@ -9,6 +7,7 @@ import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.state.FrozenState;
+import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.state.GroupStates;
 import dev.gyre.stream.state.HeapBackend;
 import dev.gyre.stream.state.KeyMove;
@@ -24,7 +23,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -457,11 +456,11 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
     }
 
     @Override
-public long bytesOnDisk() {
-var sizes = LongStream.builder();
-forEachPart(part -> sizes.add(part.bytesOnDisk()));
-return sizes.build().sum();
-}
+    public long bytesOnDisk() {
+        var sizes = LongStream.builder();
+        forEachPart(part -> sizes.add(part.bytesOnDisk()));
+        return sizes.build().sum();
+    }
 
     @Override
     public void trimCache() {
@@ -501,5 +500,4 @@ return sizes.build().sum();
                 .table
                 .readFrom(in);
     }
-
 }

@@ -1,6 +1,5 @@
 package dev.gyre.stream.window;
 
-import java.util.function.Consumer;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
@@ -8,20 +7,19 @@ import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.state.FrozenState;
 import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.state.GroupStates;
-import dev.gyre.stream.state.ObservedTypes;
 import dev.gyre.stream.state.OrderedStore;
 import dev.gyre.stream.state.StateBackend;
 import dev.gyre.stream.state.StoreLayout;
 import dev.gyre.stream.state.StoreLayout.Column;
 import dev.gyre.stream.state.StoreLayout.Shape;
 import dev.gyre.stream.state.ValueFormat;
-import dev.gyre.stream.state.Workspace;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -183,11 +181,10 @@ final class SlidingWindowState extends AlignedWindowState {
     }
 
     @Override
-void forEachPart(Consumer<GroupState> action) {
-super.forEachPart(action);
-action.accept(store);
-}
-
+    void forEachPart(Consumer<GroupState> action) {
+        super.forEachPart(action);
+        action.accept(store);
+    }
 
     @Override
     public Optional<FrozenState> freeze() {
@@ -195,9 +192,6 @@ action.accept(store);
                 .map(panes -> panes.then(new FrozenState(List.of(true)))
                         .then(store.freeze().orElseThrow()));
     }
-
-
-
 
     @Override
     void writeContent(ValueWriter out) {

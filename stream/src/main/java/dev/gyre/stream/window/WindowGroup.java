@@ -82,6 +82,6 @@ abstract class WindowGroup extends EventTimeOperator.TimedGroup {
 
     /** Reads and adds an entry in the layout of the stored formats before 9. */
     void readOldEntry(ValueReader in) {
-readEntry(in);
-}
+        readEntry(in);
+    }
 }

@@ -8,7 +8,6 @@ import dev.gyre.stream.checkpoint.RestoredLocations;
 import dev.gyre.stream.checkpoint.SerializabilityCheck;
 import dev.gyre.stream.checkpoint.SnapshotSettings;
 import dev.gyre.stream.exchange.Item;
-import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.operator.ArrivalClock;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.stage.OperatorChain;

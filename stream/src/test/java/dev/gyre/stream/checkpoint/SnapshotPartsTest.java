@@ -73,7 +73,6 @@ class SnapshotPartsTest {
             return memory.put(name, content);
         }
 
-
         @Override
         public Promise<byte[]> read(String name, long offset, int length) {
             return memory.read(name, offset, length);

@@ -33,7 +33,8 @@ class ReplicatedSnapshotsTest {
     void everyNodeHasWhatOneHasPut() {
         put("a", 10_000);
         for (var node : List.of("n0", "n1", "n2", "n3")) {
-            assertThat(loop.await(loop.store(node).read("a", 0, 10_000)).orThrow()).isEqualTo(random(10_000));
+            assertThat(loop.await(loop.store(node).read("a", 0, 10_000)).orThrow())
+                    .isEqualTo(random(10_000));
         }
     }
 
@@ -114,7 +115,8 @@ class ReplicatedSnapshotsTest {
 
         cluster.await(put).orThrow();
         cluster.pass(TWO_SWEEPS);
-        assertThat(cluster.await(cluster.store("n0").read("a", 0, 300)).orThrow()).isEqualTo(random(300));
+        assertThat(cluster.await(cluster.store("n0").read("a", 0, 300)).orThrow())
+                .isEqualTo(random(300));
     }
 
     @Test
@@ -143,7 +145,8 @@ class ReplicatedSnapshotsTest {
         loop.node("n3").crash();
         loop.node("n3").start();
         assertThat(loop.await(loop.store("n3").list()).orThrow()).hasSize(5);
-        assertThat(loop.await(loop.store("n3").read("object-57", 0, 20_057)).orThrow()).isEqualTo(random(20_057));
+        assertThat(loop.await(loop.store("n3").read("object-57", 0, 20_057)).orThrow())
+                .isEqualTo(random(20_057));
         for (var object : loop.host("n3").table().sealed()) {
             for (var piece : object.chunks()) {
                 assertThat(Objects.requireNonNull(piece).array().length).isLessThan(SMALL.chunkBytes() + 100);

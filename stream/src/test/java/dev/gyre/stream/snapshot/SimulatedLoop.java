@@ -115,7 +115,6 @@ final class SimulatedLoop extends SnapshotStoreTest.Loop {
                 return ask(store -> store.put(name, content));
             }
 
-
             @Override
             public Promise<byte[]> read(String name, long offset, int length) {
                 return ask(store -> store.read(name, offset, length));
