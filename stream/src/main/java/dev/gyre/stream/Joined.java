@@ -1,5 +1,7 @@
 package dev.gyre.stream;
 
+import dev.gyre.stream.window.EventTimeOperator.Readers;
+import java.util.TreeSet;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.FailedRecord;
 import dev.gyre.stream.api.KeyedProcess;
@@ -369,22 +371,21 @@ public final class Joined<K, T, U> {
                 String name, Bounded bounded, BiFunction<? super T, ? super U, ? extends R> function) {
             var left = joined.left;
             var graph = left.graph();
-            boolean keepsLate = lateLeft.isPresent() || lateRight.isPresent();
             BiFunction<?, ?, ?> guarded = errors.wrap(function, GuardedFunctions::join);
             var leftInput = left.withEventTime(name);
             var rightInput = joined.right.withEventTime(name);
-            var settings = new EventTimeOperator.Settings(name, 0, keepsLate)
-                    .withLatePolicies(
-                            TimeOperators.latePolicy(graph, leftInput, lateLeft.isPresent()),
-                            TimeOperators.latePolicy(graph, rightInput, lateRight.isPresent()));
-            if (lateLeft.isPresent() != lateRight.isPresent()) {
-                settings = settings.divertingOnly(lateLeft.isPresent() ? 0 : 1);
-            }
-            var factory = bounded.operators.apply(settings, guarded);
+            var policies = List.of(
+TimeOperators.latePolicy(graph, leftInput, lateLeft.isPresent()),
+TimeOperators.latePolicy(graph, rightInput, lateRight.isPresent()));
+var diverted = new TreeSet<Integer>();
+lateLeft.ifPresent(handler -> diverted.add(0));
+lateRight.ifPresent(handler -> diverted.add(1));
+var settings = new EventTimeOperator.Settings(name, 0, diverted, policies, false, () -> Readers.NO_WINDOWS);
+var factory = bounded.operators.apply(settings, guarded);
             var pairs = graph.join(name, factory, leftInput, rightInput);
             graph.declare(name, bounded.declaration);
             var vertex = errors.guardJoin(graph, name, pairs);
-            if (!keepsLate) {
+            if (diverted.isEmpty()) {
                 return left.derive(vertex);
             }
             lateLeft.ifPresent(handler -> handler.accept(left.derive(TimeOperators.tooLate(graph, vertex, 0))));

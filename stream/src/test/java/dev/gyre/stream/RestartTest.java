@@ -1,5 +1,7 @@
 package dev.gyre.stream;
 
+import dev.gyre.stream.node.Deployment;
+import dev.gyre.stream.transport.TransportMode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.NodeContext;
@@ -115,16 +117,7 @@ class RestartTest {
                         .discard());
         ServiceFactory<JobMessage, JobNode.Signal> factory = node -> new JobNode(
                 ofItsProcess(node, firstNanosOfStart.applyAsLong(starts)),
-                new JobNodeSettings(
-                        job.plan(),
-                        job.types(),
-                        CONTROL,
-                        TIMING,
-                        true,
-                        1,
-                        SnapshotStores.of(snapshots.store(Runnable::run)),
-                        () -> {},
-                        new JobNodeSettings.Watcher() {}));
+                new JobNodeSettings(job.plan(), job.types(), CONTROL, TIMING, true, 1, SnapshotStores.of(snapshots.store(Runnable::run)), () -> {}, new JobNodeSettings.Watcher() {}, new TransportMode.Direct(), JobNodeSettings.PORTION_BYTES, Deployment.CLUSTER, JobNodeSettings.RESTARTS));
         return Simulation.of(JobMessage.class, factory)
                 .nodes(NODES.size())
                 .latency(Latency.constant(Duration.ofMillis(1)))

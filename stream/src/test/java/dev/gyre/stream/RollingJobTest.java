@@ -1,5 +1,7 @@
 package dev.gyre.stream;
 
+import dev.gyre.stream.node.Deployment;
+import dev.gyre.stream.transport.TransportMode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.ServiceFactory;
@@ -137,7 +139,7 @@ class RollingJobTest {
         };
         ServiceFactory<JobMessage, JobNode.Signal> factory = node -> new JobNode(
                 node,
-                new JobNodeSettings(job.plan(), job.types(), control, timing, false, 1, stores, () -> {}, watcher));
+                new JobNodeSettings(job.plan(), job.types(), control, timing, false, 1, stores, () -> {}, watcher, new TransportMode.Direct(), JobNodeSettings.PORTION_BYTES, Deployment.CLUSTER, JobNodeSettings.RESTARTS));
         var length = Duration.ofMinutes(61);
         Simulation.of(JobMessage.class, factory)
                 .nodes(1)

@@ -1,5 +1,7 @@
 package dev.gyre.stream;
 
+import dev.gyre.stream.node.Deployment;
+import dev.gyre.stream.transport.TransportMode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.ServiceFactory;
@@ -73,10 +75,7 @@ class SlowRestoreTest {
                 Job.named("names", 64, flow -> flow.source("names", new Names()).sink("read", Sinks.collecting(read)));
         ServiceFactory<JobMessage, JobNode.Signal> factory = node -> new JobNode(
                 node,
-                new JobNodeSettings(
-                        job.plan(),
-                        job.types(),
-                        new ControlSettings(
+                new JobNodeSettings(job.plan(), job.types(), new ControlSettings(
                                 2,
                                 Duration.ofSeconds(5),
                                 Duration.ofSeconds(1),
@@ -84,18 +83,12 @@ class SlowRestoreTest {
                                 Duration.ofSeconds(60),
                                 Duration.ofSeconds(60),
                                 Duration.ofSeconds(1),
-                                3),
-                        Timing.defaults(),
-                        true,
-                        1,
-                        SnapshotStores.of(snapshots.store(task -> later.accept(task))),
-                        () -> {},
-                        new JobNodeSettings.Watcher() {
+                                3), Timing.defaults(), true, 1, SnapshotStores.of(snapshots.store(task -> later.accept(task))), () -> {}, new JobNodeSettings.Watcher() {
                             @Override
                             public void stopped(boolean isComplete) {
                                 completions++;
                             }
-                        }));
+                        }, new TransportMode.Direct(), JobNodeSettings.PORTION_BYTES, Deployment.CLUSTER, JobNodeSettings.RESTARTS));
         Simulation.of(JobMessage.class, factory)
                 .nodes(2)
                 .latency(Latency.constant(Duration.ofMillis(1)))

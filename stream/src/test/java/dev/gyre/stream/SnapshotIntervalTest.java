@@ -1,5 +1,7 @@
 package dev.gyre.stream;
 
+import dev.gyre.stream.node.Deployment;
+import dev.gyre.stream.transport.TransportMode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.ServiceFactory;
@@ -86,16 +88,7 @@ class SnapshotIntervalTest {
         var snapshots = new MemorySnapshots();
         ServiceFactory<JobMessage, JobNode.Signal> factory = node -> new JobNode(
                 node,
-                new JobNodeSettings(
-                        job.plan(),
-                        job.types(),
-                        control,
-                        timing,
-                        false,
-                        1,
-                        SnapshotStores.of(snapshots.store(Runnable::run)),
-                        () -> {},
-                        new Counting()));
+                new JobNodeSettings(job.plan(), job.types(), control, timing, false, 1, SnapshotStores.of(snapshots.store(Runnable::run)), () -> {}, new Counting(), new TransportMode.Direct(), JobNodeSettings.PORTION_BYTES, Deployment.CLUSTER, JobNodeSettings.RESTARTS));
         Simulation.of(JobMessage.class, factory)
                 .nodes(2)
                 .latency(Latency.constant(Duration.ofMillis(1)))

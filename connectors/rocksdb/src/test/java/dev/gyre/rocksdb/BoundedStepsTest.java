@@ -1,5 +1,7 @@
 package dev.gyre.rocksdb;
 
+import dev.gyre.stream.worker.WorkerHost;
+import dev.gyre.stream.api.SinkEnvironment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.rocksdb.Documents.Document;
@@ -113,12 +115,9 @@ class BoundedStepsTest {
             var plan = isOnDisk
                     ? job.plan().withBackend(disks.worker(1 << 20, job.types()).backend())
                     : job.plan();
-            var snapshots = new SnapshotSettings(job.types(), String::valueOf, 1 << 16, false);
+            var snapshots = new SnapshotSettings(job.types(), String::valueOf, 1 << 16, false, Optional::empty);
             codec = new JobFrameCodec(job.plan(), job.types());
-            worker = new Worker(
-                    plan,
-                    new WorkerSetup(id, 1, assignment, Optional.empty(), new RestoredState(job.types()), snapshots),
-                    this);
+            worker = new Worker(plan, new WorkerSetup(id, 1, assignment, Optional.empty(), new RestoredState(job.types()), snapshots, SinkEnvironment.UNKNOWN, Optional.empty()), this, new WorkerHost(() -> 0, () -> () -> {}));
         }
 
         /** Takes one frame and one step, and returns whether anything has happened. */
@@ -128,7 +127,7 @@ class BoundedStepsTest {
                 worker.receive(other.id, codec.decode(ByteBuffer.wrap(frame)));
             }
             now += 10_000_000;
-            return worker.step(now) || frame != null || !sent.isEmpty();
+            return worker.step(now, () -> now) || frame != null || !sent.isEmpty();
         }
 
         @Override

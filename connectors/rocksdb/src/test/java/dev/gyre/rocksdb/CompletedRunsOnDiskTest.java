@@ -1,5 +1,6 @@
 package dev.gyre.rocksdb;
 
+import dev.gyre.stream.window.WindowSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.rocksdb.DrivenOperator.Emitted;
@@ -45,7 +46,7 @@ class CompletedRunsOnDiskTest {
         LATE_SLICED(windows(new Windows.Aligned(90, 30), 25, new Aggregates.Count<>())),
         SESSIONS(windows(new Windows.Session(12), 0, Aggregate.toList())),
         JOIN(TimeOperators.join(
-                new Settings("test", 0, false), new Windows.Aligned(60, 30), (left, right) -> List.of(left, right)));
+                WindowSettings.of("test", 0, false), new Windows.Aligned(60, 30), (left, right) -> List.of(left, right)));
 
         @SuppressWarnings("ImmutableEnumChecker") // it only creates operators
         final Vertex.PortsFactory factory;
@@ -56,7 +57,7 @@ class CompletedRunsOnDiskTest {
     }
 
     private static Vertex.PortsFactory windows(Windows windows, long lateness, Aggregate<?, ?, ?> aggregate) {
-        var factory = TimeOperators.windows(new Settings("test", lateness, false), windows, aggregate);
+        var factory = TimeOperators.windows(WindowSettings.of("test", lateness, false), windows, aggregate);
         return (site, next) -> List.of(factory.create(site, next));
     }
 

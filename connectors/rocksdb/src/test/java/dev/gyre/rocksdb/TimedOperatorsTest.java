@@ -1,5 +1,6 @@
 package dev.gyre.rocksdb;
 
+import dev.gyre.stream.window.WindowSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.rocksdb.DrivenOperator.Emitted;
@@ -66,7 +67,7 @@ class TimedOperatorsTest {
         SESSIONS(windows(new Windows.Session(12), 0, events())),
         LATE_SESSIONS(windows(new Windows.Session(40), 25, Aggregates.guarded("test", checkedEvents()))),
         INTERVAL_JOIN(TimeOperators.join(
-                new Settings("test", 0, true), new IntervalBounds(30, 90), (left, right) -> List.of(left, right))),
+                WindowSettings.of("test", 0, true), new IntervalBounds(30, 90), (left, right) -> List.of(left, right))),
         SLIDING(windows(new Windows.Aligned(100, 15), 0, events())),
         LATE_SLIDING(windows(new Windows.Aligned(90, 30), 25, new Aggregates.Count<>()));
 
@@ -88,7 +89,7 @@ class TimedOperatorsTest {
     }
 
     private static Vertex.PortsFactory windows(Windows windows, long lateness, Aggregate<?, ?, ?> aggregate) {
-        return single(TimeOperators.windows(new Settings("test", lateness, true), windows, aggregate));
+        return single(TimeOperators.windows(WindowSettings.of("test", lateness, true), windows, aggregate));
     }
 
     /** Returns an aggregate that changes its accumulators in place, and whose result shows the order of the records. */

@@ -21,10 +21,6 @@ public record SnapshotSettings(
         int portionBytes,
         boolean arePeriodic,
         Supplier<Optional<Manifest>> manifest) {
-    /** Creates the settings for parts without a manifest. */
-    public SnapshotSettings(Types types, LongFunction<String> objectNames, int portionBytes, boolean arePeriodic) {
-        this(types, objectNames, portionBytes, arePeriodic, Optional::empty);
-    }
 
     /** Rejects an empty portion, with which no snapshot would ever finish. */
     public SnapshotSettings {

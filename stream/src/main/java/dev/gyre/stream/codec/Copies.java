@@ -38,10 +38,6 @@ public final class Copies {
         return orSame(value, types, JobCopier.Unknown.COPY_OR_SHARE);
     }
 
-    /** Returns a copy as {@link #orSame(Object, Types)} does for a job that has registered no types. */
-    public static Object orSame(Object value) {
-        return orSame(value, Types.builtIn());
-    }
 
     /**
      * Returns a copy of a record of a stream, for one of several consumers. Objects of classes that the job cannot

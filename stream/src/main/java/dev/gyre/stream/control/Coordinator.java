@@ -49,15 +49,6 @@ public final class Coordinator {
     private long steppedNanos;
     private Optional<Problem> notice = Optional.empty();
 
-    /**
-     * Creates the coordinator of a node in a cluster. It starts as a follower.
-     *
-     * @param state this node's replica, which the coordinator only reads
-     * @throws IllegalArgumentException if the settings are {@linkplain ControlSettings#check invalid}
-     */
-    public Coordinator(ControlState state, ControlSettings settings) {
-        this(state, settings, Optional.empty());
-    }
 
     /**
      * Creates the coordinator of a node. It starts as a follower.

@@ -119,9 +119,5 @@ public sealed interface Report {
      */
     @Internal
     record Failed(long generation, String reason, Optional<Boolean> isPermanent) implements Report {
-        /** Creates the report of a failure that a restart may fix. */
-        public Failed(long generation, String reason) {
-            this(generation, reason, Optional.empty());
-        }
     }
 }

@@ -37,10 +37,6 @@ public record SnapshotPart(int worker, String object, long bytes, long checksum,
         }
     }
 
-    /** Creates a part that refers to no older objects. */
-    public SnapshotPart(int worker, String object, long bytes, long checksum) {
-        this(worker, object, bytes, checksum, List.of());
-    }
 
     /** Returns the names of all objects that this part needs: its own, followed by the older ones. */
     public List<String> objects() {

@@ -494,14 +494,6 @@ final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore 
         return entryCount() == 0;
     }
 
-    @Override
-    public long entryCount() {
-        long count = entries;
-        for (var column : timers) {
-            count += column == null ? 0 : column.size();
-        }
-        return count;
-    }
 
     @Override
     public long timerCount(int column) {

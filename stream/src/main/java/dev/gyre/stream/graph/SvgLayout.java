@@ -59,9 +59,6 @@ final class SvgLayout {
      */
     record Link(PlanDiagram.Arrow arrow, List<Node> path) {}
 
-    SvgLayout(PlanDiagram diagram) {
-        this(diagram, Optional.empty());
-    }
 
     /** Lays out a diagram with room for {@code notes}. */
     SvgLayout(PlanDiagram diagram, Optional<AnnotatedPlan.Notes> notes) {

@@ -82,35 +82,6 @@ public record JobNodeSettings(
         }
     }
 
-    /**
-     * Creates settings for nodes that start and stop separately, on a host that passes messages by reference and loses
-     * none.
-     */
-    public JobNodeSettings(
-            Plan plan,
-            Types types,
-            ControlSettings control,
-            Timing timing,
-            boolean isDurable,
-            int controllers,
-            SnapshotStores stores,
-            Runnable onWoken,
-            Watcher watcher) {
-        this(
-                plan,
-                types,
-                control,
-                timing,
-                isDurable,
-                controllers,
-                stores,
-                onWoken,
-                watcher,
-                new TransportMode.Direct(),
-                PORTION_BYTES,
-                Deployment.CLUSTER,
-                RESTARTS);
-    }
 
     /** An observer of the job at one node. Its methods are called on that node's thread. */
     public interface Watcher {

@@ -120,20 +120,6 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
             FutureLimits future,
             TimeUnitCheck unit,
             Stragglers stragglers) {
-        /** Creates settings that are not strict, with the default limits, for timestamps in nanoseconds. */
-        public Bounds(long outOfOrderness, long idleAfterNanos, long maxDrift, boolean keepsLate) {
-            this(
-                    outOfOrderness,
-                    idleAfterNanos,
-                    maxDrift,
-                    keepsLate,
-                    false,
-                    false,
-                    false,
-                    FutureLimits.DEFAULT,
-                    TimeUnitCheck.NANOS,
-                    new Stragglers());
-        }
     }
 
     /** The number of records that a notice is about, and the timestamp of the last one. */

@@ -301,15 +301,6 @@ public final class ReplicatedSnapshots implements SnapshotStore {
                 .whenDone(deleted -> log.debug("deletion of the group {}: {}", host.group, deleted));
     }
 
-    /**
-     * Returns the bytes that are charged against {@link Settings#maxBytes()} on this replica.
-     *
-     * @hidden
-     */
-    @Internal
-    public long size() {
-        return table.counted();
-    }
 
     private <T> Promise<T> reading(Supplier<Outcome<T>> answer) {
         var confirmed = host.raft.read();

@@ -333,14 +333,6 @@ final class LogStore extends LogRows implements OrderedStore {
         return entries;
     }
 
-    @Override
-    public long entryCount() {
-        long count = entries;
-        for (var column : timers) {
-            count += column == null ? 0 : column.size();
-        }
-        return count;
-    }
 
     StoreUpdates observer() {
         return packer().observer(layout);

@@ -160,10 +160,6 @@ public final class ObservedTypes {
                 .anyMatch(each -> failedCast.startsWith("class " + each.type.getName() + " cannot be cast"));
     }
 
-    /** Returns the serialized names of the observed types, without their type arguments. */
-    public SortedSet<String> names(Types types) {
-        return tree(types).names();
-    }
 
     /** Returns the serialized names of the observed types, at all positions. */
     TypeTree tree(Types types) {

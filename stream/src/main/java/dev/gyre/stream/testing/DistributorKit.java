@@ -29,7 +29,6 @@ final class DistributorKit {
     private final ArrayDeque<Message> local = new ArrayDeque<>();
     private final TreeMap<Integer, List<Message>> sent = new TreeMap<>();
     private final TreeMap<Integer, Integer> creditToReturn = new TreeMap<>();
-    private final List<Message> received = new ArrayList<>();
 
     private DistributorKit(int me, Assignment assignment) {
         this.me = me;
@@ -119,15 +118,13 @@ final class DistributorKit {
     /**
      * Routes queued local messages as far as credit allows, and then takes at most one item from the merged input.
      *
-     * @return the messages that were delivered to this worker, which {@link #received} also returns
+     * @return the messages that were delivered to this worker
      */
     List<Message> step() {
         pass();
         pass();
         var item = intake.poll();
-        var out = item == null ? List.<Message>of() : messages(item);
-        received.addAll(out);
-        return out;
+        return item == null ? List.of() : messages(item);
     }
 
     /** Routes queued local messages while there is credit, and then renews the credit. */
@@ -190,12 +187,6 @@ final class DistributorKit {
         };
     }
 
-    /** Returns and clears the messages that have been delivered to this worker. */
-    List<Message> received() {
-        var out = List.copyOf(received);
-        received.clear();
-        return out;
-    }
 
     /** Returns and clears the messages that this worker has sent to {@code worker}. */
     List<Message> sent(int worker) {

@@ -209,30 +209,12 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
             List<LatePolicy> latePolicies,
             boolean isOrderFree,
             Supplier<Readers> readers) {
-        /** Creates the settings of an operator that preserves the order of records, emits all updates, and may drop late records. */
-        public Settings(String name, long lateness, boolean keepsLate) {
-            this(
-                    name,
-                    lateness,
-                    keepsLate ? Set.of(0, 1) : Set.of(),
-                    List.of(LatePolicy.ACCEPT, LatePolicy.ACCEPT),
-                    false,
-                    () -> Readers.NO_WINDOWS);
-        }
 
         public boolean keepsLate() {
             return !divertedInputs.isEmpty();
         }
 
-        /** Returns settings that divert the late records of one input only. */
-        public Settings divertingOnly(int input) {
-            return new Settings(name, lateness, Set.of(input), latePolicies, isOrderFree, readers);
-        }
 
-        /** Returns settings with the policies of the two inputs of a join. */
-        public Settings withLatePolicies(LatePolicy left, LatePolicy right) {
-            return new Settings(name, lateness, divertedInputs, List.of(left, right), isOrderFree, readers);
-        }
     }
 
     /** Whether the results go into window aggregations, which would add an update to the result that it replaces. */

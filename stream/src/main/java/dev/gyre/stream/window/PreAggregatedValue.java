@@ -7,8 +7,4 @@ package dev.gyre.stream.window;
  * @param records the number of records in the accumulator, at least 1
  */
 public record PreAggregatedValue(Object accumulator, long records) {
-    /** Creates the partial result of a single record. */
-    public PreAggregatedValue(Object accumulator) {
-        this(accumulator, 1);
-    }
 }

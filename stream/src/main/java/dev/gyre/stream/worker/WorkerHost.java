@@ -11,6 +11,4 @@ import java.util.function.Supplier;
  * @param wakeUps creates a trigger that any thread may run to have the worker stepped
  */
 public record WorkerHost(LongSupplier wallClock, Supplier<Runnable> wakeUps) {
-    /** A host that steps its workers whether or not they ask for it, and whose wall clock stands still. */
-    static final WorkerHost POLLING = new WorkerHost(() -> 0, () -> () -> {});
 }

@@ -28,14 +28,4 @@ public record WorkerSetup(
         SnapshotSettings snapshots,
         SinkEnvironment sinks,
         Optional<PageSpace> pages) {
-    /** Creates the setup of a worker that runs outside a cluster. */
-    public WorkerSetup(
-            int id,
-            long generation,
-            Assignment assignment,
-            Optional<RescaleInstruction> joining,
-            RestoredState restored,
-            SnapshotSettings snapshots) {
-        this(id, generation, assignment, joining, restored, snapshots, SinkEnvironment.UNKNOWN, Optional.empty());
-    }
 }

@@ -76,7 +76,7 @@ class FileCatalogueTest {
                         new ControlEntry.BeginSnapshot(1, 1, 1, Optional.empty()),
                         new ControlEntry.AbortSnapshot(1, 1, "it took too long"),
                         new ControlEntry.BeginSnapshot(2, 1, 1, Optional.empty()),
-                        new ControlEntry.CommitSnapshot(2, 1, List.of(new SnapshotPart(1, object(2), 1, 0))),
+                        new ControlEntry.CommitSnapshot(2, 1, List.of(new SnapshotPart(1, object(2), 1, 0, List.of()))),
                         new ControlEntry.BeginSnapshot(3, 1, 1, Optional.empty()),
                         new ControlEntry.AbortSnapshot(3, 1, "it took too long"))
                 .forEach(state::apply);

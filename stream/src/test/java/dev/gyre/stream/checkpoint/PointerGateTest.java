@@ -66,7 +66,7 @@ class PointerGateTest {
 
         Optional<ControlEntry> commit() {
             var begun = (Operation.Snapshot) state.operation().orElseThrow();
-            var part = new SnapshotPart(0, "snapshot-" + begun.snapshot() + "-by-c-of-0-in-1-1", 1, 0);
+            var part = new SnapshotPart(0, "snapshot-" + begun.snapshot() + "-by-c-of-0-in-1-1", 1, 0, List.of());
             var commit = new CommitSnapshot(begun.snapshot(), state.generation(), List.of(part));
             return persist(() -> gate.admitCommit(commit, begun));
         }

@@ -60,7 +60,7 @@ class ControlStateTest {
     }
 
     private static SnapshotPart part(int worker, long snapshot) {
-        return new SnapshotPart(worker, "s" + snapshot + "w" + worker, 10, 20);
+        return new SnapshotPart(worker, "s" + snapshot + "w" + worker, 10, 20, List.of());
     }
 
     private List<Decision> snapshot(long id) {

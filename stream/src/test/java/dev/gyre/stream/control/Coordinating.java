@@ -38,7 +38,7 @@ abstract class Coordinating {
     }
 
     Coordinating(ControlSettings settings) {
-        coordinator = new Coordinator(state, settings);
+        coordinator = new Coordinator(state, settings, Optional.empty());
     }
 
     final ControlOutput step(ControlInput input) {
@@ -104,7 +104,7 @@ abstract class Coordinating {
             report(
                     worker,
                     new Report.SnapshotTaken(
-                            state.generation(), snapshot, new SnapshotPart(worker, worker + "-" + snapshot, 1, 1)));
+                            state.generation(), snapshot, new SnapshotPart(worker, worker + "-" + snapshot, 1, 1, List.of())));
         }
     }
 

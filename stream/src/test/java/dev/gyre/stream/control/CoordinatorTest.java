@@ -106,8 +106,8 @@ class CoordinatorTest extends Coordinating {
         run();
         ask(new Request.SnapshotNow("s"));
         taken(7, 1, 2);
-        report(1, new Report.SnapshotTaken(9, 1, new SnapshotPart(1, "x", 1, 1)));
-        report(2, new Report.SnapshotTaken(1, 1, new SnapshotPart(1, "x", 1, 1)));
+        report(1, new Report.SnapshotTaken(9, 1, new SnapshotPart(1, "x", 1, 1, List.of())));
+        report(2, new Report.SnapshotTaken(1, 1, new SnapshotPart(1, "x", 1, 1, List.of())));
         assertThat(state.operation()).isPresent();
     }
 
@@ -206,7 +206,7 @@ class CoordinatorTest extends Coordinating {
         assertThat(answers).singleElement().isInstanceOf(Answer.Refused.class);
         state.apply(new ControlEntry.Suspend(1, 1, 1, "stop"));
         state.apply(new ControlEntry.CommitSnapshot(
-                1, 1, List.of(new SnapshotPart(1, "a", 1, 1), new SnapshotPart(2, "b", 1, 1))));
+                1, 1, List.of(new SnapshotPart(1, "a", 1, 1, List.of()), new SnapshotPart(2, "b", 1, 1, List.of()))));
         assertThat(state.phase()).isEqualTo(JobPhase.SUSPENDED);
         state.apply(new ControlEntry.Resume("up")); // a delayed entry of an earlier leader
         assertThat(state.phase()).isEqualTo(JobPhase.SUSPENDED);

@@ -108,7 +108,7 @@ class EndTest {
     /** In a cluster the failure is replicated, so later leaders and all followers know of it. */
     @Test
     void jobOfAClusterIsSuspendedWithTheReasonUntilItIsResumed() {
-        coordinator = new Coordinator(state, ControlSettings.DEFAULT);
+        coordinator = new Coordinator(state, ControlSettings.DEFAULT, Optional.empty());
         lead();
         long last = state.generation();
         fail();
@@ -117,7 +117,7 @@ class EndTest {
         var restored = new ControlState(8);
         restored.restore(state.encode());
         assertThat(restored.stoppedBy()).contains("keys are texts");
-        coordinator = new Coordinator(state, ControlSettings.DEFAULT);
+        coordinator = new Coordinator(state, ControlSettings.DEFAULT, Optional.empty());
         lead();
         wait(60);
         assertThat(state.generation()).isEqualTo(last);

@@ -1,5 +1,6 @@
 package dev.gyre.stream.control;
 
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.control.ControlInput.ProposalOutcome;
@@ -11,7 +12,7 @@ class FailedWorkerTest extends Coordinating {
     @Test
     void failedWorkerStartsTheGenerationAnewAfterAWhile() {
         run();
-        report(2, new Report.Failed(1, "thrown"));
+        report(2, new Report.Failed(1, "thrown", Optional.empty()));
         assertThat(proposed).isEmpty();
         waitSeconds(2, 1, 2);
         assertThat(state.generation()).isEqualTo(2);
@@ -30,7 +31,7 @@ class FailedWorkerTest extends Coordinating {
         alive(3);
         ask(new Request.RescaleTo("grow", 3));
         hearBeforeDeciding(() -> {
-            report(2, new Report.Failed(1, "a state was lost"));
+            report(2, new Report.Failed(1, "a state was lost", Optional.empty()));
             for (int worker : List.of(1, 2, 3)) {
                 report(worker, new Report.RescaleDone(1, 2));
             }
@@ -45,7 +46,7 @@ class FailedWorkerTest extends Coordinating {
         run();
         ask(new Request.SnapshotNow("s"));
         hearBeforeDeciding(() -> {
-            report(2, new Report.Failed(1, "a record was lost"));
+            report(2, new Report.Failed(1, "a record was lost", Optional.empty()));
             taken(1, 1, 2);
         });
         assertThat(answers).containsExactly(new Answer.Failed("s", "worker 2: a record was lost"));

@@ -45,7 +45,7 @@ class FinalSnapshotTest extends Coordinating {
         coordinator.repeatFinalSnapshot();
         endInput();
         commitWithOutput(1);
-        report(1, new Report.Failed(1, "a failure during snapshot 2"));
+        report(1, new Report.Failed(1, "a failure during snapshot 2", Optional.empty()));
         waitSeconds(3, 1, 2);
         assertThat(state.generation()).isEqualTo(2);
         fromBoth(new Report.Ready(2));

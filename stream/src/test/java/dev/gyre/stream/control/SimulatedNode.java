@@ -43,7 +43,7 @@ final class SimulatedNode {
         this.groups = groups;
         this.random = random;
         this.state = new ControlState(groups);
-        this.coordinator = new Coordinator(state, settings);
+        this.coordinator = new Coordinator(state, settings, Optional.empty());
     }
 
     ControlState state() {
@@ -59,7 +59,7 @@ final class SimulatedNode {
         life++;
         leads = false;
         state = new ControlState(groups);
-        coordinator = new Coordinator(state, settings);
+        coordinator = new Coordinator(state, settings, Optional.empty());
         toldAt = -1;
         readAt = -1;
         applied = applied == 0 ? 0 : random.nextInt(applied + 1);

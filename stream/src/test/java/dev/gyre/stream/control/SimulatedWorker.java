@@ -230,7 +230,7 @@ final class SimulatedWorker {
         reports.accept(new Report.Alive(id, life));
         if (failing) {
             failing = false;
-            reports.accept(new Report.Failed(generation, "thrown"));
+            reports.accept(new Report.Failed(generation, "thrown", Optional.empty()));
         }
         if (!takesPart) {
             if (rescaledTo > 0) {

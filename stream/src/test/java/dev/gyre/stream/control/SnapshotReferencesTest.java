@@ -32,7 +32,7 @@ class SnapshotReferencesTest {
         taken(new ControlEntry.BeginSnapshot(id, state.generation(), state.version(), Optional.empty()));
         var parts = List.of(
                 new SnapshotPart(1, "s" + id + "w1", 10, 20, List.of(older)),
-                new SnapshotPart(4, "s" + id + "w4", 10, 20));
+                new SnapshotPart(4, "s" + id + "w4", 10, 20, List.of()));
         return state.apply(Codecs.journey(new ControlEntry.CommitSnapshot(id, state.generation(), parts)));
     }
 

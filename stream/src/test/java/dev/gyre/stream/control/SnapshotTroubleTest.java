@@ -24,7 +24,7 @@ class SnapshotTroubleTest {
             3);
 
     private final ControlState state = new ControlState(8);
-    private final Coordinator coordinator = new Coordinator(state, SETTINGS);
+    private final Coordinator coordinator = new Coordinator(state, SETTINGS, Optional.empty());
     private final List<String> log = new ArrayList<>();
     private long nowSeconds;
 
@@ -54,7 +54,7 @@ class SnapshotTroubleTest {
 
     private void works() {
         long id = begun();
-        report(new Report.SnapshotTaken(state.generation(), id, new SnapshotPart(1, "part-" + id, 10, 0)));
+        report(new Report.SnapshotTaken(state.generation(), id, new SnapshotPart(1, "part-" + id, 10, 0, List.of())));
     }
 
     private void fails(String reason) {

@@ -1,5 +1,6 @@
 package dev.gyre.stream.graph;
 
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.Job;
@@ -119,7 +120,7 @@ class PlanDiagramTest {
     void boxesDoNotOverlap() {
         for (var job : new Job[] {TOTALS, large()}) {
             var outline = new PlanDiagram(job.plan());
-            var layout = new SvgLayout(outline);
+            var layout = new SvgLayout(outline, Optional.empty());
             var nodes = new ArrayList<SvgLayout.Node>();
             outline.boxes().forEach(box -> nodes.add(layout.node(box.index())));
             for (var one : nodes) {

@@ -1,5 +1,6 @@
 package dev.gyre.stream.graph;
 
+import dev.gyre.stream.window.WindowSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.api.Aggregate;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every stateful operator gives the same output on the heap as with a backend that keeps its values as bytes. */
 class StateBackendTest {
-    private static final EventTimeOperator.Settings SETTINGS = new EventTimeOperator.Settings("state", 0, false);
+    private static final EventTimeOperator.Settings SETTINGS = WindowSettings.of("state", 0, false);
 
     /** Emits the sum of a key, and starts again when it gets large. */
     private static final KeyedFunction<Long, Long, Long, Long> SUM = (key, value, state, out) -> {

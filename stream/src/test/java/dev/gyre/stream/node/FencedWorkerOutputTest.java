@@ -56,10 +56,10 @@ class FencedWorkerOutputTest {
         reports.failed("and then another", false);
         verify(carrier).send(2, credit);
         verifyNoMoreInteractions(carrier, store);
-        assertThat(told).containsExactly(new Report.RescaleDone(3, 7), new Report.Failed(3, "a state was lost"));
+        assertThat(told).containsExactly(new Report.RescaleDone(3, 7), new Report.Failed(3, "a state was lost", Optional.empty()));
         told.clear();
         reports.repeat();
-        assertThat(told).as("for a new leader").containsExactly(new Report.Failed(3, "a state was lost"));
+        assertThat(told).as("for a new leader").containsExactly(new Report.Failed(3, "a state was lost", Optional.empty()));
     }
 
     @Test
@@ -69,7 +69,7 @@ class FencedWorkerOutputTest {
         port(3).partWritten(5, List.of(), List.of());
         reports.failed("a record was lost", false);
         written.complete(new Outcome.Ok<>(new SnapshotStore.Stored("part 5", 10)));
-        assertThat(told).containsExactly(new Report.Failed(3, "a record was lost"));
+        assertThat(told).containsExactly(new Report.Failed(3, "a record was lost", Optional.empty()));
     }
 
     @Test

@@ -45,14 +45,14 @@ class JobMessageTest {
     private static final List<Report> REPORTS = List.of(
             new Report.Alive(2, 77),
             new Report.Ready(3),
-            new Report.SnapshotTaken(3, 9, new SnapshotPart(2, "s9-w2", 1234, -5)),
+            new Report.SnapshotTaken(3, 9, new SnapshotPart(2, "s9-w2", 1234, -5, List.of())),
             new Report.Shown(3, 9),
             new Report.SnapshotFailed(3, 9, "the disk is full"),
             new Report.RescaleDone(3, 5),
             new Report.PartitionsListed(3, "lines", List.of("a", "b"), true),
             new Report.PartitionFinished(3, "lines", "a"),
             new Report.Ended(3, 5),
-            new Report.Failed(3, "an operator has thrown"));
+            new Report.Failed(3, "an operator has thrown", Optional.empty()));
 
     private static final List<Observation> OBSERVATIONS = List.of(
             new Observation.Joining(

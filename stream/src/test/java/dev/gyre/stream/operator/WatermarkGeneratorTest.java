@@ -15,7 +15,7 @@ class WatermarkGeneratorTest {
     private AbstractWatermarkGenerator generator(long disorder, long idleAfterNanos, boolean keepsLate) {
         return new WatermarkGenerator(
                 value -> (Long) value,
-                new WatermarkGenerator.Bounds(disorder, idleAfterNanos, Long.MAX_VALUE, keepsLate),
+                bounds(disorder, idleAfterNanos, Long.MAX_VALUE, keepsLate),
                 recorder);
     }
 
@@ -189,7 +189,7 @@ class WatermarkGeneratorTest {
         assertThat(recorder.take()).last().isEqualTo(new Recorder.Out(Operator.NO_KEY, 9L, 9));
         var marking = new WatermarkGenerator(
                 value -> (Long) value,
-                new WatermarkGenerator.Bounds(0, Long.MAX_VALUE, Long.MAX_VALUE, true),
+                bounds(0, Long.MAX_VALUE, Long.MAX_VALUE, true),
                 new Recorder(recorder.out));
         batch(marking, 10);
         batch(marking, 9, 10);
@@ -260,7 +260,7 @@ class WatermarkGeneratorTest {
     private AbstractWatermarkGenerator holding(long disorder, long idleAfterNanos, long maxDrift) {
         return new WatermarkGenerator(
                 value -> (Long) value,
-                new WatermarkGenerator.Bounds(disorder, idleAfterNanos, maxDrift, false),
+                bounds(disorder, idleAfterNanos, maxDrift, false),
                 recorder);
     }
 
@@ -342,7 +342,7 @@ class WatermarkGeneratorTest {
         var restarted = new Recorder();
         var generator = new WatermarkGenerator(
                 value -> (Long) value,
-                new WatermarkGenerator.Bounds(0, Long.MAX_VALUE, Long.MAX_VALUE, false),
+                bounds(0, Long.MAX_VALUE, Long.MAX_VALUE, false),
                 restarted);
         generator.partitionEvent(new PartitionEvent.Added("a"));
         batchOf(generator, "a", 1, 1000);
@@ -386,5 +386,10 @@ class WatermarkGeneratorTest {
         assertThat(recorder.epochs).isEmpty();
         hold(second, "a", false);
         assertThat(recorder.epochs).containsExactly(89L);
+    }
+
+    /** Returns settings that are not strict, with the default limits, for timestamps in nanoseconds. */
+    private static WatermarkGenerator.Bounds bounds(long disorder, long idleAfterNanos, long maxDrift, boolean keepsLate) {
+        return new WatermarkGenerator.Bounds(disorder, idleAfterNanos, maxDrift, keepsLate, false, false, false, FutureLimits.DEFAULT, TimeUnitCheck.NANOS, new Stragglers());
     }
 }

@@ -1,5 +1,6 @@
 package dev.gyre.stream.process;
 
+import dev.gyre.stream.window.WindowSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.codec.BytesIn;
@@ -46,7 +47,7 @@ class ColumnGroupTest {
     }
 
     private ProcessOperator join() {
-        var settings = new EventTimeOperator.Settings("state", 0, false);
+        var settings = WindowSettings.of("state", 0, false);
         return (ProcessOperator)
                 TimeOperators.join(settings, new IntervalBounds(10, 10), (left, right) -> left + "+" + right)
                         .create(SITE, recorder)

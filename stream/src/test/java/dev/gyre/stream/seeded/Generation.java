@@ -222,7 +222,7 @@ final class Generation {
         }
 
         Worker start(Assignment first, Optional<RescaleInstruction> joining, RestoredState restored) {
-            var settings = new SnapshotSettings(job.job.types(), this::objectName, portionBytes, true);
+            var settings = new SnapshotSettings(job.job.types(), this::objectName, portionBytes, true, Optional::empty);
             isReady = joining.isPresent();
             long skewNanos = random.nextLong(MAX_SKEW_NANOS);
             var host = new WorkerHost(() -> nowNanos + skewNanos, () -> () -> {});
@@ -263,7 +263,7 @@ final class Generation {
                     hasActed = true;
                 }
             }
-            return worker.step(nowNanos) || hasActed;
+            return worker.step(nowNanos, () -> nowNanos) || hasActed;
         }
 
         void close() {

@@ -192,8 +192,8 @@ class StateTableContractTest {
 
         filled(kind, 5).observeTypes(keyTypes, stateTypes);
 
-        assertThat(keyTypes.names(TYPES)).containsExactly(TYPES.nameOf(kind.key(0)));
-        assertThat(stateTypes.names(TYPES)).containsExactly("Long");
+        assertThat(keyTypes.tree(TYPES).names()).containsExactly(TYPES.nameOf(kind.key(0)));
+        assertThat(stateTypes.tree(TYPES).names()).containsExactly("Long");
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package dev.gyre.stream.testing;
 
+import java.util.ArrayList;
 import static dev.gyre.stream.testing.Message.barrier;
 import static dev.gyre.stream.testing.Message.data;
 import static dev.gyre.stream.testing.Message.end;
@@ -21,11 +22,12 @@ class DistributorKitTest {
         two.sendLocal(data(theirs, "a", 1));
         two.sendLocal(data(mine, "b", 2));
         two.sendLocal(data(theirs, "c", 3));
-        for (int i = 0; i < 4; i++) {
-            two.step();
-        }
-        assertThat(two.sent(1)).containsExactly(data(theirs, "a", 1), data(theirs, "c", 3));
-        assertThat(two.received()).containsExactly(data(mine, "b", 2));
+        var received = new ArrayList<Message>();
+for (int i = 0; i < 4; i++) {
+received.addAll(two.step());
+}
+assertThat(two.sent(1)).containsExactly(data(theirs, "a", 1), data(theirs, "c", 3));
+assertThat(received).containsExactly(data(mine, "b", 2));
     }
 
     @Test

@@ -316,7 +316,7 @@ class JobFrameCodecTest {
                 .hasMessageContaining("the prepared output of sink \"out\"")
                 .hasMessageContaining(".types(Unknown.class)");
         var partial = new Batch(1);
-        partial.add("key", 1, new PreAggregatedValue(new Unknown(1)), 2);
+        partial.add("key", 1, new PreAggregatedValue(new Unknown(1), 1), 2);
         assertThatThrownBy(() -> codec.encode(new Frame.Channel(1, 1, partial)))
                 .hasMessageContaining(".types(Unknown.class)");
     }

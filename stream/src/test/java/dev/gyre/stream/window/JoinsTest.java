@@ -47,7 +47,7 @@ class JoinsTest {
         long size = 1L + random.nextInt(20);
         var windows = new Windows.Aligned(size, 1 + random.nextLong(size));
         var reach = new IntervalBounds(random.nextInt(10), random.nextInt(10));
-        var frame = new EventTimeOperator.Settings("join", 0, true);
+        var frame = WindowSettings.of("join", 0, true);
         var joins = isInterval
                 ? TimeOperators.join(frame, reach, JoinsTest::pair)
                 : TimeOperators.join(frame, windows, JoinsTest::pair);
@@ -177,7 +177,7 @@ class JoinsTest {
 
     @Test
     void recordsWithoutPartnersToComeAreForgotten() {
-        var settings = new EventTimeOperator.Settings("join", 0, false);
+        var settings = WindowSettings.of("join", 0, false);
         var run = new WindowRun(TimeOperators.join(settings, new IntervalBounds(10, 5), JoinsTest::pair));
         run.record(0, "left", 10).record(1, "right", 20).record(0, "later", 95);
         assertThat(run.watermark(14).operator.stateEntries()).isEqualTo(3);

@@ -31,7 +31,7 @@ class LargeWindowsTest {
     }
 
     private EventTimeOperator<?> newOperator() {
-        var settings = new EventTimeOperator.Settings("w", 5, false);
+        var settings = WindowSettings.of("w", 5, false);
         return (EventTimeOperator<?>)
                 TimeOperators.windows(settings, Windows.tumbling(Duration.ofNanos(10)), new Aggregates.Count<>())
                         .create(new Vertex.Site(0, GROUPS), recorder);

@@ -56,7 +56,7 @@ class QuietWatermarksTest {
         var timers = new WindowRun(
                 (site, next) -> List.of(Operators.timers("t", function).create(site, next)));
         var join = new WindowRun(TimeOperators.join(
-                new EventTimeOperator.Settings("j", 0, false), new IntervalBounds(10, 10), (left, right) -> left));
+                WindowSettings.of("j", 0, false), new IntervalBounds(10, 10), (left, right) -> left));
         assertThat(changes(timers)).containsExactly(11);
         assertThat(changes(join)).containsExactly(11);
     }

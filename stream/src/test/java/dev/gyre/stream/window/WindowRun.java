@@ -40,7 +40,7 @@ final class WindowRun {
 
     /** Returns a run that counts records, and emits the late ones. */
     static WindowRun counting(Windows windows, long lateness) {
-        return new WindowRun(new EventTimeOperator.Settings("w", lateness, true), windows, new Aggregates.Count<>());
+        return new WindowRun(WindowSettings.of("w", lateness, true), windows, new Aggregates.Count<>());
     }
 
     /** Passes records whose values are their timestamps. */

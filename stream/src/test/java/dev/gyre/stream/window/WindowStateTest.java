@@ -19,7 +19,7 @@ class WindowStateTest {
     private static final Windows TUMBLING = new Windows.Aligned(10, 10);
     private static final Windows SLIDING = new Windows.Aligned(20, 10);
     private static final Windows SESSIONS = new Windows.Session(5);
-    private static final EventTimeOperator.Settings DROPPING = new EventTimeOperator.Settings("w", 0, false);
+    private static final EventTimeOperator.Settings DROPPING = WindowSettings.of("w", 0, false);
 
     /** Stored format 8: the counts of the records 1, 2, 12 and 25 at the watermark 21, with a lateness of 10. */
     private static final byte[] OLD_SLIDING = HexFormat.of()

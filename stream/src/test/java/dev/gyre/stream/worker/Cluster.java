@@ -1,5 +1,6 @@
 package dev.gyre.stream.worker;
 
+import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.checkpoint.SnapshotSettings;
 import dev.gyre.stream.codec.Types;
@@ -135,7 +136,7 @@ final class Cluster {
                 log.get(known++).tell(this);
                 return true;
             }
-            return worker != null && worker.step(now);
+            return worker != null && worker.step(now, () -> now);
         }
 
         private boolean isSlow(int sender) {
@@ -159,16 +160,7 @@ final class Cluster {
             if (node.worker != null) {
                 node.worker.rescale(begun);
             } else if (begun.rescale().to().workers().contains(node.id)) {
-                node.worker = new Worker(
-                        plan,
-                        new WorkerSetup(
-                                node.id,
-                                1,
-                                begun.rescale().to(),
-                                Optional.of(begun),
-                                new RestoredState(Types.builtIn()),
-                                snapshots),
-                        node);
+                node.worker = new Worker(plan, new WorkerSetup(node.id, 1, begun.rescale().to(), Optional.of(begun), new RestoredState(Types.builtIn()), snapshots, SinkEnvironment.UNKNOWN, Optional.empty()), node, new WorkerHost(() -> 0, () -> () -> {}));
                 ends.forEach(node.worker::sourceFinished);
             }
         }
@@ -188,7 +180,7 @@ final class Cluster {
             Random random,
             UnaryOperator<Frame> wire) {
         this.plan = plan;
-        this.snapshots = new SnapshotSettings(types, id -> "snapshot-" + id, 1, true);
+        this.snapshots = new SnapshotSettings(types, id -> "snapshot-" + id, 1, true, Optional::empty);
         this.wire = wire;
         this.random = random;
         this.assignment = Assignment.of(1, plan.groups(), workers);
@@ -203,10 +195,7 @@ final class Cluster {
         }
         workers.forEach(id -> {
             var node = nodes.get(id);
-            node.worker = new Worker(
-                    plan,
-                    new WorkerSetup(id, 1, assignment, Optional.empty(), new RestoredState(Types.builtIn()), snapshots),
-                    node);
+            node.worker = new Worker(plan, new WorkerSetup(id, 1, assignment, Optional.empty(), new RestoredState(Types.builtIn()), snapshots, SinkEnvironment.UNKNOWN, Optional.empty()), node, new WorkerHost(() -> 0, () -> () -> {}));
             owners.forEach((source, places) -> places.forEach((name, owner) -> {
                 if (owner.equals(id)) {
                     node.worker.openPartition(source, name);

@@ -118,7 +118,7 @@ final class EventTime {
         @Override
         public void watermark(long time) {
             late("an epoch", time);
-            forEachOwned(group -> {
+            forEachOwned(0, groupCount(), group -> {
                 var timers = group.timers();
                 while (!timers.isEmpty() && timers.firstKey() <= time) {
                     if (!world.hasIdle) {

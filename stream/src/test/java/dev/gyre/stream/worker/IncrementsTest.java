@@ -1,5 +1,6 @@
 package dev.gyre.stream.worker;
 
+import dev.gyre.stream.api.SinkEnvironment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -113,8 +114,8 @@ class IncrementsTest {
             this.id = id;
             long in = generation;
             var how =
-                    new SnapshotSettings(JOB.types(), number -> number + "-of-" + id + "-in-" + in, portionBytes, true);
-            worker = new Worker(JOB.plan(), new WorkerSetup(id, in, assignment, Optional.empty(), restored, how), this);
+                    new SnapshotSettings(JOB.types(), number -> number + "-of-" + id + "-in-" + in, portionBytes, true, Optional::empty);
+            worker = new Worker(JOB.plan(), new WorkerSetup(id, in, assignment, Optional.empty(), restored, how, SinkEnvironment.UNKNOWN, Optional.empty()), this, new WorkerHost(() -> 0, () -> () -> {}));
         }
 
         @Override
@@ -184,7 +185,7 @@ class IncrementsTest {
                 any = false;
                 for (var here : workers.values()) {
                     here.turnsUntilReady += here.isReady ? 0 : 1;
-                    any |= here.worker.step(nowNanos);
+                    any |= here.worker.step(nowNanos, () -> nowNanos);
                 }
             }
         } while (!COMING.isEmpty());
@@ -230,7 +231,7 @@ class IncrementsTest {
 
     @Test
     void portionInWhichNothingFitsIsRefused() {
-        assertThatThrownBy(() -> new SnapshotSettings(JOB.types(), number -> "part", 0, true))
+        assertThatThrownBy(() -> new SnapshotSettings(JOB.types(), number -> "part", 0, true, Optional::empty))
                 .hasMessage("a portion of a snapshot must have at least 1 byte, but had 0");
     }
 
@@ -359,7 +360,7 @@ class IncrementsTest {
                             });
             for (int steps = random.nextInt(6); steps > 0 || !COMING.isEmpty(); steps--) {
                 nowNanos += 2_000_000;
-                workers.values().forEach(here -> here.worker.step(nowNanos));
+                workers.values().forEach(here -> here.worker.step(nowNanos, () -> nowNanos));
             }
             boolean isToldLate = random.nextBoolean(); // the barrier of the next snapshot may come first
             if (isToldLate) {

@@ -1,5 +1,6 @@
 package dev.gyre.stream.worker;
 
+import dev.gyre.stream.api.SinkEnvironment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.Job;
@@ -58,9 +59,9 @@ class LookupHandOverTest {
 
         Node(int id) {
             this.id = id;
-            var snapshots = new SnapshotSettings(job.types(), String::valueOf, 1 << 16, false);
-            var setup = new WorkerSetup(id, 1, BOTH, Optional.empty(), new RestoredState(job.types()), snapshots);
-            worker = new Worker(job.plan(), setup, this);
+            var snapshots = new SnapshotSettings(job.types(), String::valueOf, 1 << 16, false, Optional::empty);
+            var setup = new WorkerSetup(id, 1, BOTH, Optional.empty(), new RestoredState(job.types()), snapshots, SinkEnvironment.UNKNOWN, Optional.empty());
+            worker = new Worker(job.plan(), setup, this, new WorkerHost(() -> 0, () -> () -> {}));
         }
 
         void runUntilIdle() {

@@ -1,5 +1,6 @@
 package dev.gyre.stream.worker;
 
+import dev.gyre.stream.api.SinkEnvironment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.Job;
@@ -151,11 +152,11 @@ class TurnTest {
 
     private void begin(Job job) {
         var assignment = Assignment.of(1, job.plan().groups(), List.of(0, 1));
-        var how = new SnapshotSettings(job.types(), snapshot -> "snapshot-" + snapshot, portionBytes, true);
+        var how = new SnapshotSettings(job.types(), snapshot -> "snapshot-" + snapshot, portionBytes, true, Optional::empty);
         for (int id : assignment.workers()) {
             var restored = new RestoredState(Types.builtIn());
-            var setup = new WorkerSetup(id, 1, assignment, Optional.empty(), restored, how);
-            workers.put(id, new Worker(job.plan(), setup, new Direct(id, workers)));
+            var setup = new WorkerSetup(id, 1, assignment, Optional.empty(), restored, how, SinkEnvironment.UNKNOWN, Optional.empty());
+            workers.put(id, new Worker(job.plan(), setup, new Direct(id, workers), new WorkerHost(() -> 0, () -> () -> {})));
         }
         workers.forEach((id, worker) -> worker.openPartition("in", id.toString()));
     }

@@ -1,5 +1,7 @@
 package dev.gyre.bench.stream.gyre;
 
+import dev.gyre.stream.node.Deployment;
+import dev.gyre.stream.transport.TransportMode;
 import dev.gyre.bench.Scratch;
 import dev.gyre.bench.stream.StreamContender;
 import dev.gyre.bench.stream.Workload;
@@ -84,16 +86,7 @@ public enum SnapshotStoreVariant {
                 var stores = this == IN_MEMORY
                         ? SnapshotStores.of(memory.store(loop::run))
                         : ReplicatedSnapshots.stores(ReplicatedSnapshots.Settings.defaults());
-                var settings = new JobNodeSettings(
-                        job.plan(),
-                        job.types(),
-                        control,
-                        TIMING,
-                        this == ON_DISK,
-                        NODES,
-                        stores,
-                        loop::runAll,
-                        new Watching(ends));
+                var settings = new JobNodeSettings(job.plan(), job.types(), control, TIMING, this == ON_DISK, NODES, stores, loop::runAll, new Watching(ends), new TransportMode.Direct(), JobNodeSettings.PORTION_BYTES, Deployment.CLUSTER, JobNodeSettings.RESTARTS);
                 ServiceFactory<JobMessage, JobNode.Signal> factory = node -> new JobNode(node, settings);
                 host.start(id, JobMessage.class, factory);
             }
