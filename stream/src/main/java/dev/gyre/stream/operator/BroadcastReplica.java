@@ -1,5 +1,6 @@
 package dev.gyre.stream.operator;
 
+import java.util.List;
 import dev.gyre.raft.core.Notice;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.OperatorProblem;
@@ -211,10 +212,9 @@ public final class BroadcastReplica extends KeyedStateOperator<BroadcastReplica.
     }
 
     @Override
-    public Optional<Notice> notice() {
+    public List<Notice> notices() {
         return late == 0 || !latePolicy.isAccepted()
-                ? unexpectedLate.notice()
-                : Optional.of(new Notice(
+                ? unexpectedLate.notice().stream().toList() : List.of(new Notice(
                         late,
                         OperatorProblem.LATE_BROADCAST_RECORDS.problem(
                                 "were late and missed records of their time, most recently one with timestamp "

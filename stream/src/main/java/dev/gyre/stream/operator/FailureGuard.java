@@ -1,5 +1,6 @@
 package dev.gyre.stream.operator;
 
+import java.util.ArrayList;
 import dev.gyre.core.log.FailureText;
 import dev.gyre.raft.core.Notice;
 import dev.gyre.stream.api.FailedRecord;
@@ -52,15 +53,15 @@ abstract class FailureGuard extends Operator implements NoticeSource {
     }
 
     @Override
-    public final Optional<Notice> notice() {
+    public final List<Notice> notices() {
+var notices = new ArrayList<Notice>();
+if (count > 0) {
         var code = diverts ? OperatorProblem.FAILED_RECORDS_DIVERTED : OperatorProblem.FAILED_RECORDS_SKIPPED;
         var text = (diverts ? "failed and were diverted" : "failed and were skipped") + ", most recently " + lastReason;
-        return count == 0 ? Optional.empty() : Optional.of(new Notice(count, code.problem(text)));
+        notices.add(new Notice(count, code.problem(text)));
+}
+share.excess().ifPresent(excess -> notices.add(new Notice(0, excess)));
+return notices;
     }
 
-    @Override
-    public final List<Notice> notices() {
-        return Stream.concat(notice().stream(), share.excess().map(excess -> new Notice(0, excess)).stream())
-                .toList();
-    }
 }

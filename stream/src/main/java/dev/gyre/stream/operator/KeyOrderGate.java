@@ -118,9 +118,9 @@ public final class KeyOrderGate extends KeyedStateOperator<KeyOrderGate.Held> im
     }
 
     @Override
-    public Optional<Notice> notice() {
-        return movedRows.notice();
-    }
+public List<Notice> notices() {
+return movedRows.notice().stream().toList();
+}
 
     private byte[] serialize(Object key, Object value, long time) {
         try {

@@ -28,11 +28,7 @@ public interface NoticeSource {
         }
     }
 
-    /** Returns the current notice, if there is anything to report. */
-    Optional<Notice> notice();
 
-    /** Returns all current notices. An operator that can have several overrides this. */
-    default List<Notice> notices() {
-        return notice().stream().toList();
-    }
+/** Returns the current notices. */
+List<Notice> notices();
 }

@@ -605,11 +605,9 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
     }
 
     @Override
-    public Optional<Notice> notice() {
+    public List<Notice> notices() {
         var slowest = slowest();
-        return unitMistake.isEmpty() && slowest.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Notice(
+        return unitMistake.isEmpty() && slowest.isEmpty() ? List.of() : List.of(new Notice(
                         0,
                         unitMistake.isPresent()
                                 ? OperatorProblem.TIMESTAMP_UNIT_SUSPECT.problem(unitMistake.get())

@@ -429,10 +429,6 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
         return !divertedInputs.contains(side);
     }
 
-    @Override
-    public Optional<Notice> notice() {
-        return unexpectedLate.notice().or(this::droppedNotice);
-    }
 
     private Optional<Notice> droppedNotice() {
         if (lastDropped == null) {

@@ -151,7 +151,7 @@ class WatermarkGeneratorTest {
     void unitNoticeNamesTheMistakeOfAJobThatUsesMillis() {
         var generator = withLimits(0, FutureLimits.DEFAULT, TimeUnitCheck.MILLIS);
         batch(generator, 1_700_000_000L * 1_000_000);
-        assertThat(generator.notice().orElseThrow().text())
+        assertThat(generator.notices().getFirst().text())
                 .contains("seconds were taken for milliseconds")
                 .doesNotContain("assignTimestamps");
     }

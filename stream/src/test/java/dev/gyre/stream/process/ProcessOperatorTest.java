@@ -178,7 +178,7 @@ class ProcessOperatorTest {
             at(10, context -> context.emit("seen at " + context.watermark()));
 
             assertThat(operator.lateRecords()).isEqualTo(1);
-            assertThat(operator.notice().isPresent()).isEqualTo(late != Late.DIVERT);
+            assertThat(operator.notices().isEmpty()).isEqualTo(late == Late.DIVERT);
         }
         assertThat(output).containsExactly("watermark 10", "watermark 10", "late@10", "watermark 10", "seen at 10@10");
     }

@@ -138,7 +138,7 @@ class WindowStateTest {
         var run = new WindowRun(DROPPING, TUMBLING, new Aggregates.Count<>()).watermark(20);
         run.records(9).record(0, new PreAggregatedValue(new long[] {5}, 5), 9);
 
-        var notice = ((NoticeSource) run.operator).notice().orElseThrow();
+        var notice = ((NoticeSource) run.operator).notices().getFirst();
         assertThat(notice.count()).isEqualTo(6);
         assertThat(notice.problem().text()).contains("one of the window up to 1970-01-01T00:00:00.000000009Z");
     }
