@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A registered record class, with the means to read its components and to construct it. */
-final class RegisteredRecord implements RegisteredType {
+final class RegisteredRecord extends RegisteredComposite {
     /** Compiling a codec takes a few milliseconds, about as much as reflection wastes on this many records. */
     static final int COMPILED_AFTER_USES = 100_000;
 
@@ -39,13 +39,8 @@ final class RegisteredRecord implements RegisteredType {
         }
     };
 
-    private final String name;
-    private final Class<?> type;
-    private final int id;
     private final RecordComponent[] components;
-    private final List<String> names;
     private final String layout;
-    private final Class<?>[] boxed;
     private final RecordShape shape;
 
     /** This field and the following ones are racy by design: at worst, some work is done later or twice. */
@@ -56,21 +51,14 @@ final class RegisteredRecord implements RegisteredType {
     private int verified;
 
     RegisteredRecord(String name, Class<?> type, int id) {
-        this.name = name;
-        this.type = type;
-        this.id = id;
+        super(name, type, id, RecordShapes.of(type));
         this.shape = RecordShapes.of(type);
         this.components = shape.components().toArray(RecordComponent[]::new);
-        this.names = shape.names();
+        
         this.layout = Arrays.stream(components)
                 .map(one -> one.getType().isPrimitive() ? one.getType() + " " + one.getName() : one.getName())
                 .collect(Collectors.joining(", ", "(", ")"));
-        this.boxed = Arrays.stream(components)
-                .map(component -> boxed(component.getType()))
-                .toArray(Class<?>[]::new);
-        if (!shape.isOpen()) {
-            throw RegisteredType.notAccessible(type);
-        }
+        
     }
 
     /** Returns the form of a class that need not be registered; empty unless it is a record that is open. */
@@ -78,29 +66,10 @@ final class RegisteredRecord implements RegisteredType {
         return UNREGISTERED.get(type);
     }
 
-    private static Class<?> boxed(Class<?> type) {
-        return MethodType.methodType(type).wrap().returnType();
-    }
 
-    @Override
-    public String name() {
-        return name;
-    }
 
-    @Override
-    public Class<?> type() {
-        return type;
-    }
 
-    @Override
-    public int id() {
-        return id;
-    }
 
-    /** Returns the names of the components, in declaration order. */
-    List<String> names() {
-        return names;
-    }
 
     RecordComponent[] components() {
         return components;
@@ -134,14 +103,14 @@ final class RegisteredRecord implements RegisteredType {
     private void requireKept(Object instance) {
         var copy = shape.rebuild(instance);
         boolean isKept = copy.isPresent()
-                && (!Immutability.is(type)
-                        || ClassModel.overridesEquals(type)
+                && (!Immutability.is(type())
+                        || ClassModel.overridesEquals(type())
                         || copy.get().equals(instance))
                 && IntStream.range(0, components.length)
                         .filter(i -> Immutability.isScalar(shape.typeOf(i)))
                         .allMatch(i -> Objects.equals(value(instance, i), value(copy.get(), i)));
         if (!isKept) {
-            throw new IllegalArgumentException("a " + type.getName()
+            throw new IllegalArgumentException("a " + type().getName()
                     + " would be read as another value, because its constructor does not keep what its accessors return."
                     + " Move that computation to a static factory or to another method");
         }
@@ -175,7 +144,7 @@ final class RegisteredRecord implements RegisteredType {
             try {
                 compiled = CompiledRecordCodec.of(this, shape.constructor(), shape.accessors());
             } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException(type.getName() + " became inaccessible after it was registered", e);
+                throw new IllegalStateException(type().getName() + " became inaccessible after it was registered", e);
             }
         }
         return compiled;
@@ -196,7 +165,7 @@ final class RegisteredRecord implements RegisteredType {
             try {
                 known = new RecordTransposer(shape.constructor(), shape.accessors());
             } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException(type.getName() + " became inaccessible after it was registered", e);
+                throw new IllegalStateException(type().getName() + " became inaccessible after it was registered", e);
             }
             transposer = known;
         }
@@ -208,41 +177,25 @@ final class RegisteredRecord implements RegisteredType {
         return shape.values(instance);
     }
 
-    /** Returns the value of a component. */
-    @Nullable Object value(Object instance, int component) {
-        return shape.get(instance, component);
-    }
 
-    /** Returns whether {@code value} can be assigned to a component. */
-    boolean fits(int component, @Nullable Object value) {
-        return value == null ? !components[component].getType().isPrimitive() : boxed[component].isInstance(value);
-    }
 
     /** Returns the declared type of a component, for error messages. */
     String declared(int component) {
         return components[component].getGenericType().getTypeName();
     }
 
-    /**
-     * Constructs a record from the values of its components.
-     *
-     * @throws InvocationTargetException if the constructor throws
-     */
-    Object create(@Nullable Object[] values) throws InvocationTargetException {
-        return shape.create(values);
-    }
 
     /**
      * Returns whether a record that was serialized with the given components can be read. They must be a prefix of the
      * current components, and the remaining ones must be optional or nullable.
      */
     boolean canRead(List<String> written) {
-        if (names.equals(written)) {
+        if (names().equals(written)) {
             return true;
         }
         int count = written.size();
-        return count <= names.size()
-                && names.subList(0, count).equals(written)
+        return count <= names().size()
+                && names().subList(0, count).equals(written)
                 && Arrays.stream(components).skip(count).allMatch(RegisteredRecord::isOptional);
     }
 
@@ -250,8 +203,4 @@ final class RegisteredRecord implements RegisteredType {
         return Presence.of(component) != Presence.REQUIRED;
     }
 
-    /** Returns the default for a component that the serialized record lacks. */
-    @Nullable Object absent(int component) {
-        return components[component].getType() == Optional.class ? Optional.empty() : null;
-    }
 }

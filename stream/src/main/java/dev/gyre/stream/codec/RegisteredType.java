@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A record, enum, bean or class with a codec that has been registered with {@link Types}. */
 sealed interface RegisteredType
-        permits RegisteredRecord, RegisteredBean, RegisteredType.Constants, RegisteredType.Coded {
+        permits RegisteredComposite, RegisteredType.Constants, RegisteredType.Coded {
     /** Returns the name under which values are serialized. */
     String name();
 
