@@ -1,5 +1,6 @@
 package dev.gyre.stream.codec;
 
+import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gyre.core.Internal;
 import dev.gyre.stream.api.Change;
@@ -142,11 +143,7 @@ public final class Types {
      *     class, or if two classes have the same simple name
      */
     public Types with(Class<?>... types) {
-        var registry = new TypeRegistryBuilder(byClass, byName, comparators);
-        for (var type : types) {
-            registry.add(type, null);
-        }
-        return registry.types();
+        return extended(registry -> Arrays.stream(types).forEach(type -> registry.add(type, null)));
     }
 
     /**
@@ -158,9 +155,7 @@ public final class Types {
      *     the class is already registered under another name
      */
     public Types with(String name, Class<?> type) {
-        var registry = new TypeRegistryBuilder(byClass, byName, comparators);
-        registry.add(type, name);
-        return registry.types();
+        return extended(registry -> registry.add(type, name));
     }
 
     /**
@@ -187,9 +182,7 @@ public final class Types {
      */
     @SuppressWarnings("unchecked") // the codec is only given values of this class
     public <T> Types with(String name, Class<T> type, Codec<T> codec) {
-        var registry = new TypeRegistryBuilder(byClass, byName, comparators);
-        registry.add(type, name, (Codec<Object>) codec);
-        return registry.types();
+        return extended(registry -> registry.add(type, name, (Codec<Object>) codec));
     }
 
     /**
@@ -204,10 +197,14 @@ public final class Types {
      * @throws IllegalArgumentException if the name is invalid or taken
      */
     public Types withComparator(String name, Comparator<?> comparator) {
-        var registry = new TypeRegistryBuilder(byClass, byName, comparators);
-        registry.add(name, comparator);
-        return registry.types();
-    }
+        return extended(registry -> registry.add(name, comparator));
+}
+
+private Types extended(Consumer<TypeRegistryBuilder> additions) {
+var registry = new TypeRegistryBuilder(byClass, byName, comparators);
+additions.accept(registry);
+return registry.types();
+}
 
     /**
      * Internal. Returns the declarations of the registered types, by their names.

@@ -1,5 +1,6 @@
 package dev.gyre.stream.snapshot;
 
+import dev.gyre.core.Outcome;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Internal;
 import dev.gyre.core.Promise;
@@ -177,7 +178,7 @@ public final class BucketSnapshots implements SnapshotStore {
         Storage.checkName(name);
         StoreOutcomeFactory.checkPart(offset, length);
         if (length == 0) {
-            return Promise.of(StoreOutcomeFactory.ok(new byte[0])); // HTTP has no empty range
+            return Promises.ok(new byte[0]); // HTTP has no empty range
         }
         // In a folder, a merged read would copy its bytes again, and fail at a damaged block that nobody needs.
         var bytes = folder.isPresent() ? fetch(name, offset, length) : mergedReads.read(name, offset, length);

@@ -89,7 +89,7 @@ public final class MemorySnapshots {
         content.forEach(slice -> all.put(slice.duplicate()));
         objects.put(name, new StoredObject(all.array(), sums));
         size += sums.size();
-        return StoreOutcomeFactory.ok(new SnapshotStore.Stored(name, sums.size()));
+        return new Outcome.Ok<>(new SnapshotStore.Stored(name, sums.size()));
     }
 
     private synchronized Outcome<byte[]> read(String name, long offset, int length) {
@@ -105,17 +105,17 @@ public final class MemorySnapshots {
         var damage = object.sums.damage(ByteBuffer.wrap(object.bytes, from, Math.max(0, to - from)), from);
         return damage.isPresent()
                 ? Outcome.of(StoreOutcomeFactory.damaged(name, damage.getAsLong(), "checksum mismatch in a block"))
-                : StoreOutcomeFactory.ok(Arrays.copyOfRange(object.bytes, (int) offset, (int) offset + length));
+                : new Outcome.Ok<>(Arrays.copyOfRange(object.bytes, (int) offset, (int) offset + length));
     }
 
     private synchronized Outcome<SnapshotStore.Deleted> delete(String name) {
         var object = objects.remove(name);
         size -= object == null ? 0 : object.bytes.length;
-        return StoreOutcomeFactory.ok(new SnapshotStore.Deleted(name));
+        return new Outcome.Ok<>(new SnapshotStore.Deleted(name));
     }
 
     private synchronized Outcome<List<String>> list() {
-        return StoreOutcomeFactory.ok(List.copyOf(objects.navigableKeySet()));
+        return new Outcome.Ok<>(List.copyOf(objects.navigableKeySet()));
     }
 
     private final class Store implements SnapshotStore {

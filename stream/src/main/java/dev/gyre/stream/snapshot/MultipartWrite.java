@@ -1,5 +1,6 @@
 package dev.gyre.stream.snapshot;
 
+import dev.gyre.stream.async.Promises;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
@@ -58,7 +59,7 @@ final class MultipartWrite implements SnapshotStore.Writing {
                 uploadPart();
             }
         }
-        var accepted = Promise.of(StoreOutcomeFactory.ok(length));
+        var accepted = Promises.ok(length);
         return receipts.size() < MAX_PARTS_IN_FLIGHT
                 ? accepted
                 : receipts.get(receipts.size() - MAX_PARTS_IN_FLIGHT).then(uploaded -> accepted);

@@ -58,9 +58,9 @@ final class ObjectStoreStateMachine {
             case SnapshotStoreLogEntry.Whole whole -> store(whole);
             case SnapshotStoreLogEntry.Drop(var ticket, var put, var name) -> {
                 fence = put < 0 ? index : fence;
-                yield StoreOutcomeFactory.ok(drop(put, name) ? 1L : 0L);
+                yield new Outcome.Ok<>(drop(put, name) ? 1L : 0L);
             }
-            case SnapshotStoreLogEntry.Delete(var ticket, var name) -> StoreOutcomeFactory.ok(delete(name) ? 1L : 0L);
+            case SnapshotStoreLogEntry.Delete(var ticket, var name) -> new Outcome.Ok<>(delete(name) ? 1L : 0L);
         };
     }
 
@@ -97,7 +97,7 @@ final class ObjectStoreStateMachine {
             return full(object.name(), object.counted(), maxBytes);
         }
         enter(object);
-        return StoreOutcomeFactory.ok(object.size());
+        return new Outcome.Ok<>(object.size());
     }
 
     private Outcome<Long> full(String name, long more, long maxBytes) {
@@ -117,7 +117,7 @@ final class ObjectStoreStateMachine {
             return aborted(put);
         }
         return object.add(number, piece)
-                ? StoreOutcomeFactory.ok((long) number)
+                ? new Outcome.Ok<>((long) number)
                 : StoreOutcomeFactory.failed(
                         ErrorCode.PRECONDITION_FAILED,
                         "chunk " + number + " of " + piece.length() + " bytes does not belong to " + object.name());
@@ -145,7 +145,7 @@ final class ObjectStoreStateMachine {
             return Outcome.of(StoreOutcomeFactory.exists(object.name()));
         }
         publish(object);
-        return StoreOutcomeFactory.ok(object.size());
+        return new Outcome.Ok<>(object.size());
     }
 
     /** Makes a complete upload visible. */
@@ -196,7 +196,7 @@ final class ObjectStoreStateMachine {
         var bytes = new byte[length];
         long damage = object.read(offset, bytes);
         return damage < 0
-                ? StoreOutcomeFactory.ok(bytes)
+                ? new Outcome.Ok<>(bytes)
                 : Outcome.of(StoreOutcomeFactory.damaged(name, damage, "checksum mismatch in a chunk"));
     }
 

@@ -273,7 +273,7 @@ public final class ReplicatedSnapshots implements SnapshotStore {
     @Override
     @Internal
     public Promise<List<String>> list() {
-        return reading(() -> StoreOutcomeFactory.ok(table.names()));
+        return reading(() -> new Outcome.Ok<>(table.names()));
     }
 
     /**

@@ -15,9 +15,6 @@ final class StoreOutcomeFactory {
         }
     }
 
-    static <T> Outcome<T> ok(T value) {
-        return new Outcome.Ok<>(value);
-    }
 
     static <T> Outcome<T> failed(ErrorCode code, String text) {
         return new Outcome.Failed<>(new RpcError(code, text));

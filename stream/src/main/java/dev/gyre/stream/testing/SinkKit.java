@@ -268,20 +268,11 @@ public final class SinkKit<T> implements AutoCloseable {
         writers.stream().filter(this::hasKnownThread).forEach(SinkKit::settle);
     }
 
-    private static void await(BooleanSupplier condition) {
-        long startNanos = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
-                throw new IllegalStateException("a writer has not finished its background work within " + TIMEOUT);
-            }
-            try {
-                Thread.sleep(1);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IllegalStateException("interrupted while waiting for a writer", e);
-            }
-        }
-    }
+private static void await(BooleanSupplier condition) {
+if (!new Patience(TIMEOUT).holds(condition)) {
+throw new IllegalStateException("a writer has not finished its background work within " + TIMEOUT);
+}
+}
 
     /**
      * Starts the next snapshot by calling {@link Sink.Writer#prepare} on each writer. Calling this method again without

@@ -1,5 +1,6 @@
 package dev.gyre.stream.snapshot;
 
+import dev.gyre.core.Outcome;
 import dev.gyre.stream.Mutant;
 import dev.gyre.stream.MutantList;
 import dev.gyre.testsupport.ReleaseCheck;
@@ -25,7 +26,7 @@ class StoreMutantsTest {
             1  ¦ snapshot/OngoingRaftLogUpload    ¦ if (bytesLeft == 0 && chunksInFlight == 0) {                   ¦ if (bytesLeft == 0) {
             3  ¦ snapshot/OngoingRaftLogUpload    ¦ put = how.put;                                                 ¦
             3  ¦ snapshot/OngoingRaftLogUpload    ¦ onAbandoned.accept(put);                                       ¦
-            1  ¦ snapshot/ReplicatedSnapshots     ¦ var confirmed = host.raft.read();                              ¦ var confirmed = Promise.<Long>of(StoreOutcomeFactory.ok(0L));
+            1  ¦ snapshot/ReplicatedSnapshots     ¦ var confirmed = host.raft.read();                              ¦ var confirmed = Promise.<Long>of(new Outcome.Ok<>(0L));
             1  ¦ snapshot/ReplicatedSnapshots     ¦ isLeader && isStalled                                          ¦ false
             3  ¦ snapshot/ReplicatedSnapshots     ¦ done(entry, new Outcome.Unknown<>(new RpcError(ErrorCode.TIMEOUT, reason))); ¦ done(entry, StoreOutcomeFactory.failed(ErrorCode.ABORT, reason));
             12 ¦ snapshot/ReplicatedSnapshots     ¦ abandoned.forEach(this::drop);                                 ¦
