@@ -1,7 +1,5 @@
 package dev.gyre.stream;
 
-import dev.gyre.stream.window.EventTimeOperator.Readers;
-import java.util.TreeSet;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.FailedRecord;
 import dev.gyre.stream.api.KeyedProcess;
@@ -20,11 +18,13 @@ import dev.gyre.stream.table.OuterWindowJoin;
 import dev.gyre.stream.table.Pair;
 import dev.gyre.stream.table.UnboundedJoin;
 import dev.gyre.stream.window.EventTimeOperator;
+import dev.gyre.stream.window.EventTimeOperator.Readers;
 import dev.gyre.stream.window.IntervalBounds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -375,13 +375,13 @@ public final class Joined<K, T, U> {
             var leftInput = left.withEventTime(name);
             var rightInput = joined.right.withEventTime(name);
             var policies = List.of(
-TimeOperators.latePolicy(graph, leftInput, lateLeft.isPresent()),
-TimeOperators.latePolicy(graph, rightInput, lateRight.isPresent()));
-var diverted = new TreeSet<Integer>();
-lateLeft.ifPresent(handler -> diverted.add(0));
-lateRight.ifPresent(handler -> diverted.add(1));
-var settings = new EventTimeOperator.Settings(name, 0, diverted, policies, false, () -> Readers.NO_WINDOWS);
-var factory = bounded.operators.apply(settings, guarded);
+                    TimeOperators.latePolicy(graph, leftInput, lateLeft.isPresent()),
+                    TimeOperators.latePolicy(graph, rightInput, lateRight.isPresent()));
+            var diverted = new TreeSet<Integer>();
+            lateLeft.ifPresent(handler -> diverted.add(0));
+            lateRight.ifPresent(handler -> diverted.add(1));
+            var settings = new EventTimeOperator.Settings(name, 0, diverted, policies, false, () -> Readers.NO_WINDOWS);
+            var factory = bounded.operators.apply(settings, guarded);
             var pairs = graph.join(name, factory, leftInput, rightInput);
             graph.declare(name, bounded.declaration);
             var vertex = errors.guardJoin(graph, name, pairs);

@@ -1,7 +1,5 @@
 package dev.gyre.stream;
 
-import dev.gyre.stream.node.Deployment;
-import dev.gyre.stream.transport.TransportMode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.ServiceFactory;
@@ -16,11 +14,13 @@ import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.ControlSettings;
+import dev.gyre.stream.node.Deployment;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
+import dev.gyre.stream.transport.TransportMode;
 import dev.gyre.testsupport.EveryCommit;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -162,7 +162,20 @@ class PendingOutputTest {
         };
         ServiceFactory<JobMessage, JobNode.Signal> factory = node -> new JobNode(
                 node,
-                new JobNodeSettings(job.plan(), job.types(), control, timing, false, 1, stores, () -> {}, watcher, new TransportMode.Direct(), JobNodeSettings.PORTION_BYTES, Deployment.CLUSTER, JobNodeSettings.RESTARTS));
+                new JobNodeSettings(
+                        job.plan(),
+                        job.types(),
+                        control,
+                        timing,
+                        false,
+                        1,
+                        stores,
+                        () -> {},
+                        watcher,
+                        new TransportMode.Direct(),
+                        JobNodeSettings.PORTION_BYTES,
+                        Deployment.CLUSTER,
+                        JobNodeSettings.RESTARTS));
         var length = Duration.ofSeconds(10);
         var inTime = new AtomicLong();
         Simulation.of(JobMessage.class, factory)

@@ -1,7 +1,5 @@
 package dev.gyre.stream;
 
-import dev.gyre.stream.node.Deployment;
-import dev.gyre.stream.transport.TransportMode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.NodeContext;
@@ -15,11 +13,13 @@ import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.ControlSettings;
+import dev.gyre.stream.node.Deployment;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
+import dev.gyre.stream.transport.TransportMode;
 import dev.gyre.testsupport.Slow;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -117,7 +117,20 @@ class RestartTest {
                         .discard());
         ServiceFactory<JobMessage, JobNode.Signal> factory = node -> new JobNode(
                 ofItsProcess(node, firstNanosOfStart.applyAsLong(starts)),
-                new JobNodeSettings(job.plan(), job.types(), CONTROL, TIMING, true, 1, SnapshotStores.of(snapshots.store(Runnable::run)), () -> {}, new JobNodeSettings.Watcher() {}, new TransportMode.Direct(), JobNodeSettings.PORTION_BYTES, Deployment.CLUSTER, JobNodeSettings.RESTARTS));
+                new JobNodeSettings(
+                        job.plan(),
+                        job.types(),
+                        CONTROL,
+                        TIMING,
+                        true,
+                        1,
+                        SnapshotStores.of(snapshots.store(Runnable::run)),
+                        () -> {},
+                        new JobNodeSettings.Watcher() {},
+                        new TransportMode.Direct(),
+                        JobNodeSettings.PORTION_BYTES,
+                        Deployment.CLUSTER,
+                        JobNodeSettings.RESTARTS));
         return Simulation.of(JobMessage.class, factory)
                 .nodes(NODES.size())
                 .latency(Latency.constant(Duration.ofMillis(1)))

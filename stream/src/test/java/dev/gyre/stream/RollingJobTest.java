@@ -1,7 +1,5 @@
 package dev.gyre.stream;
 
-import dev.gyre.stream.node.Deployment;
-import dev.gyre.stream.transport.TransportMode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.ServiceFactory;
@@ -22,12 +20,14 @@ import dev.gyre.stream.io.FileSink;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.io.TextFiles;
 import dev.gyre.stream.io.UnsyncedFiles;
+import dev.gyre.stream.node.Deployment;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
+import dev.gyre.stream.transport.TransportMode;
 import dev.gyre.testsupport.EveryCommit;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Slow;
@@ -139,7 +139,20 @@ class RollingJobTest {
         };
         ServiceFactory<JobMessage, JobNode.Signal> factory = node -> new JobNode(
                 node,
-                new JobNodeSettings(job.plan(), job.types(), control, timing, false, 1, stores, () -> {}, watcher, new TransportMode.Direct(), JobNodeSettings.PORTION_BYTES, Deployment.CLUSTER, JobNodeSettings.RESTARTS));
+                new JobNodeSettings(
+                        job.plan(),
+                        job.types(),
+                        control,
+                        timing,
+                        false,
+                        1,
+                        stores,
+                        () -> {},
+                        watcher,
+                        new TransportMode.Direct(),
+                        JobNodeSettings.PORTION_BYTES,
+                        Deployment.CLUSTER,
+                        JobNodeSettings.RESTARTS));
         var length = Duration.ofMinutes(61);
         Simulation.of(JobMessage.class, factory)
                 .nodes(1)

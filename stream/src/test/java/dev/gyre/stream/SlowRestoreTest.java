@@ -1,7 +1,5 @@
 package dev.gyre.stream;
 
-import dev.gyre.stream.node.Deployment;
-import dev.gyre.stream.transport.TransportMode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.ServiceFactory;
@@ -15,11 +13,13 @@ import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.ControlSettings;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.io.Sinks;
+import dev.gyre.stream.node.Deployment;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
+import dev.gyre.stream.transport.TransportMode;
 import dev.gyre.testsupport.EveryCommit;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,7 +75,10 @@ class SlowRestoreTest {
                 Job.named("names", 64, flow -> flow.source("names", new Names()).sink("read", Sinks.collecting(read)));
         ServiceFactory<JobMessage, JobNode.Signal> factory = node -> new JobNode(
                 node,
-                new JobNodeSettings(job.plan(), job.types(), new ControlSettings(
+                new JobNodeSettings(
+                        job.plan(),
+                        job.types(),
+                        new ControlSettings(
                                 2,
                                 Duration.ofSeconds(5),
                                 Duration.ofSeconds(1),
@@ -83,12 +86,22 @@ class SlowRestoreTest {
                                 Duration.ofSeconds(60),
                                 Duration.ofSeconds(60),
                                 Duration.ofSeconds(1),
-                                3), Timing.defaults(), true, 1, SnapshotStores.of(snapshots.store(task -> later.accept(task))), () -> {}, new JobNodeSettings.Watcher() {
+                                3),
+                        Timing.defaults(),
+                        true,
+                        1,
+                        SnapshotStores.of(snapshots.store(task -> later.accept(task))),
+                        () -> {},
+                        new JobNodeSettings.Watcher() {
                             @Override
                             public void stopped(boolean isComplete) {
                                 completions++;
                             }
-                        }, new TransportMode.Direct(), JobNodeSettings.PORTION_BYTES, Deployment.CLUSTER, JobNodeSettings.RESTARTS));
+                        },
+                        new TransportMode.Direct(),
+                        JobNodeSettings.PORTION_BYTES,
+                        Deployment.CLUSTER,
+                        JobNodeSettings.RESTARTS));
         Simulation.of(JobMessage.class, factory)
                 .nodes(2)
                 .latency(Latency.constant(Duration.ofMillis(1)))

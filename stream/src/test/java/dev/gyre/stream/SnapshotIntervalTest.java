@@ -1,7 +1,5 @@
 package dev.gyre.stream;
 
-import dev.gyre.stream.node.Deployment;
-import dev.gyre.stream.transport.TransportMode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.ServiceFactory;
@@ -13,11 +11,13 @@ import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.ControlSettings;
+import dev.gyre.stream.node.Deployment;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
+import dev.gyre.stream.transport.TransportMode;
 import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -88,7 +88,20 @@ class SnapshotIntervalTest {
         var snapshots = new MemorySnapshots();
         ServiceFactory<JobMessage, JobNode.Signal> factory = node -> new JobNode(
                 node,
-                new JobNodeSettings(job.plan(), job.types(), control, timing, false, 1, SnapshotStores.of(snapshots.store(Runnable::run)), () -> {}, new Counting(), new TransportMode.Direct(), JobNodeSettings.PORTION_BYTES, Deployment.CLUSTER, JobNodeSettings.RESTARTS));
+                new JobNodeSettings(
+                        job.plan(),
+                        job.types(),
+                        control,
+                        timing,
+                        false,
+                        1,
+                        SnapshotStores.of(snapshots.store(Runnable::run)),
+                        () -> {},
+                        new Counting(),
+                        new TransportMode.Direct(),
+                        JobNodeSettings.PORTION_BYTES,
+                        Deployment.CLUSTER,
+                        JobNodeSettings.RESTARTS));
         Simulation.of(JobMessage.class, factory)
                 .nodes(2)
                 .latency(Latency.constant(Duration.ofMillis(1)))

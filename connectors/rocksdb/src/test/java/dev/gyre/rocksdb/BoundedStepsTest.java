@@ -1,7 +1,5 @@
 package dev.gyre.rocksdb;
 
-import dev.gyre.stream.worker.WorkerHost;
-import dev.gyre.stream.api.SinkEnvironment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.rocksdb.Documents.Document;
@@ -9,6 +7,7 @@ import dev.gyre.stream.Job;
 import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.StateStorage;
+import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.checkpoint.SavepointLocation;
@@ -31,6 +30,7 @@ import dev.gyre.stream.transport.Frame;
 import dev.gyre.stream.transport.JobFrameCodec;
 import dev.gyre.stream.worker.RescaleInstruction;
 import dev.gyre.stream.worker.Worker;
+import dev.gyre.stream.worker.WorkerHost;
 import dev.gyre.stream.worker.WorkerOutput;
 import dev.gyre.stream.worker.WorkerSetup;
 import dev.gyre.testsupport.Slow;
@@ -117,7 +117,19 @@ class BoundedStepsTest {
                     : job.plan();
             var snapshots = new SnapshotSettings(job.types(), String::valueOf, 1 << 16, false, Optional::empty);
             codec = new JobFrameCodec(job.plan(), job.types());
-            worker = new Worker(plan, new WorkerSetup(id, 1, assignment, Optional.empty(), new RestoredState(job.types()), snapshots, SinkEnvironment.UNKNOWN, Optional.empty()), this, new WorkerHost(() -> 0, () -> () -> {}));
+            worker = new Worker(
+                    plan,
+                    new WorkerSetup(
+                            id,
+                            1,
+                            assignment,
+                            Optional.empty(),
+                            new RestoredState(job.types()),
+                            snapshots,
+                            SinkEnvironment.UNKNOWN,
+                            Optional.empty()),
+                    this,
+                    new WorkerHost(() -> 0, () -> () -> {}));
         }
 
         /** Takes one frame and one step, and returns whether anything has happened. */

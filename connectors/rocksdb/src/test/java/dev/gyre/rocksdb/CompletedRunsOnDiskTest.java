@@ -1,6 +1,5 @@
 package dev.gyre.rocksdb;
 
-import dev.gyre.stream.window.WindowSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.rocksdb.DrivenOperator.Emitted;
@@ -14,7 +13,7 @@ import dev.gyre.stream.operator.DiscardedWindows;
 import dev.gyre.stream.operator.NoticeSource;
 import dev.gyre.stream.state.HeapBackend;
 import dev.gyre.stream.window.Aggregates;
-import dev.gyre.stream.window.EventTimeOperator.Settings;
+import dev.gyre.stream.window.WindowSettings;
 import dev.gyre.testsupport.EveryCommit;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Sweep;
@@ -46,7 +45,9 @@ class CompletedRunsOnDiskTest {
         LATE_SLICED(windows(new Windows.Aligned(90, 30), 25, new Aggregates.Count<>())),
         SESSIONS(windows(new Windows.Session(12), 0, Aggregate.toList())),
         JOIN(TimeOperators.join(
-                WindowSettings.of("test", 0, false), new Windows.Aligned(60, 30), (left, right) -> List.of(left, right)));
+                WindowSettings.of("test", 0, false),
+                new Windows.Aligned(60, 30),
+                (left, right) -> List.of(left, right)));
 
         @SuppressWarnings("ImmutableEnumChecker") // it only creates operators
         final Vertex.PortsFactory factory;

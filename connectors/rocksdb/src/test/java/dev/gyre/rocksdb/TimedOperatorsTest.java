@@ -1,6 +1,5 @@
 package dev.gyre.rocksdb;
 
-import dev.gyre.stream.window.WindowSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.rocksdb.DrivenOperator.Emitted;
@@ -21,8 +20,8 @@ import dev.gyre.stream.state.DiskState;
 import dev.gyre.stream.state.HeapBackend;
 import dev.gyre.stream.state.StateBackend;
 import dev.gyre.stream.window.Aggregates;
-import dev.gyre.stream.window.EventTimeOperator.Settings;
 import dev.gyre.stream.window.IntervalBounds;
+import dev.gyre.stream.window.WindowSettings;
 import dev.gyre.testsupport.EveryCommit;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Slow;

@@ -38,7 +38,6 @@ public final class Copies {
         return orSame(value, types, JobCopier.Unknown.COPY_OR_SHARE);
     }
 
-
     /**
      * Returns a copy of a record of a stream, for one of several consumers. Objects of classes that the job cannot
      * serialize are shared: unlike state, a record may be anything, and its identity may matter.

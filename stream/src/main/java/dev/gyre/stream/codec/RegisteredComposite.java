@@ -27,7 +27,8 @@ abstract sealed class RegisteredComposite implements RegisteredType permits Regi
         this.parts = parts;
         this.names = IntStream.range(0, parts.size()).mapToObj(parts::name).toList();
         this.boxed = IntStream.range(0, parts.size())
-                .mapToObj(part -> MethodType.methodType(parts.typeOf(part)).wrap().returnType())
+                .mapToObj(
+                        part -> MethodType.methodType(parts.typeOf(part)).wrap().returnType())
                 .toArray(Class<?>[]::new);
     }
 

@@ -7,7 +7,6 @@ import dev.gyre.core.types.Parts;
 import dev.gyre.core.types.Presence;
 import dev.gyre.core.types.RecordShape;
 import dev.gyre.stream.types.RecordShapes;
-import java.lang.invoke.MethodType;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
@@ -54,22 +53,16 @@ final class RegisteredRecord extends RegisteredComposite {
         super(name, type, id, RecordShapes.of(type));
         this.shape = RecordShapes.of(type);
         this.components = shape.components().toArray(RecordComponent[]::new);
-        
+
         this.layout = Arrays.stream(components)
                 .map(one -> one.getType().isPrimitive() ? one.getType() + " " + one.getName() : one.getName())
                 .collect(Collectors.joining(", ", "(", ")"));
-        
     }
 
     /** Returns the form of a class that need not be registered; empty unless it is a record that is open. */
     static Optional<RegisteredRecord> ofAny(Class<?> type) {
         return UNREGISTERED.get(type);
     }
-
-
-
-
-
 
     RecordComponent[] components() {
         return components;
@@ -177,13 +170,10 @@ final class RegisteredRecord extends RegisteredComposite {
         return shape.values(instance);
     }
 
-
-
     /** Returns the declared type of a component, for error messages. */
     String declared(int component) {
         return components[component].getGenericType().getTypeName();
     }
-
 
     /**
      * Returns whether a record that was serialized with the given components can be read. They must be a prefix of the
@@ -202,5 +192,4 @@ final class RegisteredRecord extends RegisteredComposite {
     static boolean isOptional(RecordComponent component) {
         return Presence.of(component) != Presence.REQUIRED;
     }
-
 }

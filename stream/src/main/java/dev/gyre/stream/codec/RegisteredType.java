@@ -10,8 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** A record, enum, bean or class with a codec that has been registered with {@link Types}. */
-sealed interface RegisteredType
-        permits RegisteredComposite, RegisteredType.Constants, RegisteredType.Coded {
+sealed interface RegisteredType permits RegisteredComposite, RegisteredType.Constants, RegisteredType.Coded {
     /** Returns the name under which values are serialized. */
     String name();
 

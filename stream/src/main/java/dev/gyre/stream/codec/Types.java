@@ -1,6 +1,5 @@
 package dev.gyre.stream.codec;
 
-import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gyre.core.Internal;
 import dev.gyre.stream.api.Change;
@@ -22,6 +21,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -198,13 +198,13 @@ public final class Types {
      */
     public Types withComparator(String name, Comparator<?> comparator) {
         return extended(registry -> registry.add(name, comparator));
-}
+    }
 
-private Types extended(Consumer<TypeRegistryBuilder> additions) {
-var registry = new TypeRegistryBuilder(byClass, byName, comparators);
-additions.accept(registry);
-return registry.types();
-}
+    private Types extended(Consumer<TypeRegistryBuilder> additions) {
+        var registry = new TypeRegistryBuilder(byClass, byName, comparators);
+        additions.accept(registry);
+        return registry.types();
+    }
 
     /**
      * Internal. Returns the declarations of the registered types, by their names.

@@ -49,7 +49,6 @@ public final class Coordinator {
     private long steppedNanos;
     private Optional<Problem> notice = Optional.empty();
 
-
     /**
      * Creates the coordinator of a node. It starts as a follower.
      *

@@ -118,6 +118,5 @@ public sealed interface Report {
      * @hidden
      */
     @Internal
-    record Failed(long generation, String reason, Optional<Boolean> isPermanent) implements Report {
-    }
+    record Failed(long generation, String reason, Optional<Boolean> isPermanent) implements Report {}
 }

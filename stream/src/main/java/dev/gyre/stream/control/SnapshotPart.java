@@ -37,7 +37,6 @@ public record SnapshotPart(int worker, String object, long bytes, long checksum,
         }
     }
 
-
     /** Returns the names of all objects that this part needs: its own, followed by the older ones. */
     public List<String> objects() {
         var objects = new ArrayList<String>();

@@ -494,7 +494,6 @@ final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore 
         return entryCount() == 0;
     }
 
-
     @Override
     public long timerCount(int column) {
         var known = timers[column];

@@ -59,7 +59,6 @@ final class SvgLayout {
      */
     record Link(PlanDiagram.Arrow arrow, List<Node> path) {}
 
-
     /** Lays out a diagram with room for {@code notes}. */
     SvgLayout(PlanDiagram diagram, Optional<AnnotatedPlan.Notes> notes) {
         this.diagram = diagram;

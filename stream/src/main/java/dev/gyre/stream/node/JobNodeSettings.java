@@ -82,7 +82,6 @@ public record JobNodeSettings(
         }
     }
 
-
     /** An observer of the job at one node. Its methods are called on that node's thread. */
     public interface Watcher {
         /**

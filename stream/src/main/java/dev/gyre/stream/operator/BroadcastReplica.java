@@ -1,6 +1,5 @@
 package dev.gyre.stream.operator;
 
-import java.util.List;
 import dev.gyre.raft.core.Notice;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.OperatorProblem;
@@ -12,6 +11,7 @@ import dev.gyre.stream.state.KeyMove;
 import dev.gyre.stream.state.ObservedTypes;
 import dev.gyre.stream.state.TypeCheck;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -214,7 +214,8 @@ public final class BroadcastReplica extends KeyedStateOperator<BroadcastReplica.
     @Override
     public List<Notice> notices() {
         return late == 0 || !latePolicy.isAccepted()
-                ? unexpectedLate.notice().stream().toList() : List.of(new Notice(
+                ? unexpectedLate.notice().stream().toList()
+                : List.of(new Notice(
                         late,
                         OperatorProblem.LATE_BROADCAST_RECORDS.problem(
                                 "were late and missed records of their time, most recently one with timestamp "

@@ -1,6 +1,5 @@
 package dev.gyre.stream.operator;
 
-import java.util.ArrayList;
 import dev.gyre.core.log.FailureText;
 import dev.gyre.raft.core.Notice;
 import dev.gyre.stream.api.FailedRecord;
@@ -8,9 +7,8 @@ import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.RawRecord;
 import dev.gyre.stream.errors.FailureShare;
 import dev.gyre.stream.state.DisplayText;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /** The base class of the operators behind {@code onError}. It counts the failed records, and reports them in the job's status. */
 abstract class FailureGuard extends Operator implements NoticeSource {
@@ -54,14 +52,14 @@ abstract class FailureGuard extends Operator implements NoticeSource {
 
     @Override
     public final List<Notice> notices() {
-var notices = new ArrayList<Notice>();
-if (count > 0) {
-        var code = diverts ? OperatorProblem.FAILED_RECORDS_DIVERTED : OperatorProblem.FAILED_RECORDS_SKIPPED;
-        var text = (diverts ? "failed and were diverted" : "failed and were skipped") + ", most recently " + lastReason;
-        notices.add(new Notice(count, code.problem(text)));
-}
-share.excess().ifPresent(excess -> notices.add(new Notice(0, excess)));
-return notices;
+        var notices = new ArrayList<Notice>();
+        if (count > 0) {
+            var code = diverts ? OperatorProblem.FAILED_RECORDS_DIVERTED : OperatorProblem.FAILED_RECORDS_SKIPPED;
+            var text = (diverts ? "failed and were diverted" : "failed and were skipped") + ", most recently "
+                    + lastReason;
+            notices.add(new Notice(count, code.problem(text)));
+        }
+        share.excess().ifPresent(excess -> notices.add(new Notice(0, excess)));
+        return notices;
     }
-
 }

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 
 /**
  * The operator before a sink that {@linkplain Sink#needsOrderPerKey needs the records of each key in order}.
@@ -118,9 +117,9 @@ public final class KeyOrderGate extends KeyedStateOperator<KeyOrderGate.Held> im
     }
 
     @Override
-public List<Notice> notices() {
-return movedRows.notice().stream().toList();
-}
+    public List<Notice> notices() {
+        return movedRows.notice().stream().toList();
+    }
 
     private byte[] serialize(Object key, Object value, long time) {
         try {

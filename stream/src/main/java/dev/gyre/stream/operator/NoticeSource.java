@@ -28,7 +28,6 @@ public interface NoticeSource {
         }
     }
 
-
-/** Returns the current notices. */
-List<Notice> notices();
+    /** Returns the current notices. */
+    List<Notice> notices();
 }

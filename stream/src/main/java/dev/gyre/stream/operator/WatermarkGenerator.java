@@ -119,8 +119,7 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
             boolean advancesWhenIdle,
             FutureLimits future,
             TimeUnitCheck unit,
-            Stragglers stragglers) {
-    }
+            Stragglers stragglers) {}
 
     /** The number of records that a notice is about, and the timestamp of the last one. */
     static final class Tally {
@@ -607,7 +606,9 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
     @Override
     public List<Notice> notices() {
         var slowest = slowest();
-        return unitMistake.isEmpty() && slowest.isEmpty() ? List.of() : List.of(new Notice(
+        return unitMistake.isEmpty() && slowest.isEmpty()
+                ? List.of()
+                : List.of(new Notice(
                         0,
                         unitMistake.isPresent()
                                 ? OperatorProblem.TIMESTAMP_UNIT_SUSPECT.problem(unitMistake.get())

@@ -1,6 +1,5 @@
 package dev.gyre.stream.snapshot;
 
-import dev.gyre.core.Outcome;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Internal;
 import dev.gyre.core.Promise;

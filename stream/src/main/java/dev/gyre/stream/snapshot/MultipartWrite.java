@@ -1,12 +1,12 @@
 package dev.gyre.stream.snapshot;
 
-import dev.gyre.stream.async.Promises;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.async.Outcomes;
+import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.snapshot.SnapshotStore.Stored;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

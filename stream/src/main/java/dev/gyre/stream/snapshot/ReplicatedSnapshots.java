@@ -301,7 +301,6 @@ public final class ReplicatedSnapshots implements SnapshotStore {
                 .whenDone(deleted -> log.debug("deletion of the group {}: {}", host.group, deleted));
     }
 
-
     private <T> Promise<T> reading(Supplier<Outcome<T>> answer) {
         var confirmed = host.raft.read();
         return confirmed.then(outcome -> Promise.of(served(outcome, answer)));

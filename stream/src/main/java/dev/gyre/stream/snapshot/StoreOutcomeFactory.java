@@ -15,7 +15,6 @@ final class StoreOutcomeFactory {
         }
     }
 
-
     static <T> Outcome<T> failed(ErrorCode code, String text) {
         return new Outcome.Failed<>(new RpcError(code, text));
     }

@@ -333,7 +333,6 @@ final class LogStore extends LogRows implements OrderedStore {
         return entries;
     }
 
-
     StoreUpdates observer() {
         return packer().observer(layout);
     }

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -159,7 +158,6 @@ public final class ObservedTypes {
         return occurrences.stream()
                 .anyMatch(each -> failedCast.startsWith("class " + each.type.getName() + " cannot be cast"));
     }
-
 
     /** Returns the serialized names of the observed types, at all positions. */
     TypeTree tree(Types types) {

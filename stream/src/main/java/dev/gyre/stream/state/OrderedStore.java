@@ -116,13 +116,13 @@ public interface OrderedStore extends StoreUpdates, GroupState {
     /** Returns the number of timers in a column, which is 0 for a value or map column. */
     long timerCount(int column);
 
-/** Returns the number of values, map entries and timers. */
-@Override
-default long entryCount() {
-long count = valueCount();
-for (int column = layout().columns().size() - 1; column >= 0; column--) {
-count += timerCount(column);
-}
-return count;
-}
+    /** Returns the number of values, map entries and timers. */
+    @Override
+    default long entryCount() {
+        long count = valueCount();
+        for (int column = layout().columns().size() - 1; column >= 0; column--) {
+            count += timerCount(column);
+        }
+        return count;
+    }
 }

@@ -187,7 +187,6 @@ final class DistributorKit {
         };
     }
 
-
     /** Returns and clears the messages that this worker has sent to {@code worker}. */
     List<Message> sent(int worker) {
         var out = sent.remove(worker);

@@ -268,11 +268,11 @@ public final class SinkKit<T> implements AutoCloseable {
         writers.stream().filter(this::hasKnownThread).forEach(SinkKit::settle);
     }
 
-private static void await(BooleanSupplier condition) {
-if (!new Patience(TIMEOUT).holds(condition)) {
-throw new IllegalStateException("a writer has not finished its background work within " + TIMEOUT);
-}
-}
+    private static void await(BooleanSupplier condition) {
+        if (!new Patience(TIMEOUT).holds(condition)) {
+            throw new IllegalStateException("a writer has not finished its background work within " + TIMEOUT);
+        }
+    }
 
     /**
      * Starts the next snapshot by calling {@link Sink.Writer#prepare} on each writer. Calling this method again without

@@ -213,8 +213,6 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
         public boolean keepsLate() {
             return !divertedInputs.isEmpty();
         }
-
-
     }
 
     /** Whether the results go into window aggregations, which would add an update to the result that it replaces. */
@@ -428,7 +426,6 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
         }
         return !divertedInputs.contains(side);
     }
-
 
     private Optional<Notice> droppedNotice() {
         if (lastDropped == null) {

@@ -6,5 +6,4 @@ package dev.gyre.stream.window;
  * @param accumulator an accumulator of the window's aggregate, which the receiver may keep and modify
  * @param records the number of records in the accumulator, at least 1
  */
-public record PreAggregatedValue(Object accumulator, long records) {
-}
+public record PreAggregatedValue(Object accumulator, long records) {}

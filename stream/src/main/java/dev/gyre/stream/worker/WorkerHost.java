@@ -10,5 +10,4 @@ import java.util.function.Supplier;
  * @param wallClock returns nanoseconds since 1970
  * @param wakeUps creates a trigger that any thread may run to have the worker stepped
  */
-public record WorkerHost(LongSupplier wallClock, Supplier<Runnable> wakeUps) {
-}
+public record WorkerHost(LongSupplier wallClock, Supplier<Runnable> wakeUps) {}

@@ -27,5 +27,4 @@ public record WorkerSetup(
         RestoredState restored,
         SnapshotSettings snapshots,
         SinkEnvironment sinks,
-        Optional<PageSpace> pages) {
-}
+        Optional<PageSpace> pages) {}

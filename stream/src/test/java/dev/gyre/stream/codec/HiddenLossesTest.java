@@ -61,7 +61,8 @@ class HiddenLossesTest {
                 Collections.unmodifiableSet(Collections.synchronizedSet(set)),
                 Collections.unmodifiableMap(map).keySet())) {
             assertThat(((Set<?>) restored(view)).contains("ANN")).isTrue();
-            assertThat(((Set<?>) Copies.orSame(view, Types.builtIn())).contains("ANN")).isTrue();
+            assertThat(((Set<?>) Copies.orSame(view, Types.builtIn())).contains("ANN"))
+                    .isTrue();
         }
         assertThat(((Map<?, ?>) restored(Collections.unmodifiableMap(map))).get("ANN"))
                 .isEqualTo(1L);

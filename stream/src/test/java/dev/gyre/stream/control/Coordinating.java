@@ -104,7 +104,9 @@ abstract class Coordinating {
             report(
                     worker,
                     new Report.SnapshotTaken(
-                            state.generation(), snapshot, new SnapshotPart(worker, worker + "-" + snapshot, 1, 1, List.of())));
+                            state.generation(),
+                            snapshot,
+                            new SnapshotPart(worker, worker + "-" + snapshot, 1, 1, List.of())));
         }
     }
 

@@ -1,10 +1,10 @@
 package dev.gyre.stream.control;
 
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.control.ControlInput.ProposalOutcome;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a coordinator reacts to a worker that has failed. */

@@ -1,6 +1,5 @@
 package dev.gyre.stream.graph;
 
-import dev.gyre.stream.window.WindowSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.api.Aggregate;
@@ -17,6 +16,7 @@ import dev.gyre.stream.state.StateBackend;
 import dev.gyre.stream.window.Aggregates;
 import dev.gyre.stream.window.EventTimeOperator;
 import dev.gyre.stream.window.IntervalBounds;
+import dev.gyre.stream.window.WindowSettings;
 import dev.gyre.testsupport.EveryCommit;
 import java.util.List;
 import java.util.Random;

@@ -56,10 +56,14 @@ class FencedWorkerOutputTest {
         reports.failed("and then another", false);
         verify(carrier).send(2, credit);
         verifyNoMoreInteractions(carrier, store);
-        assertThat(told).containsExactly(new Report.RescaleDone(3, 7), new Report.Failed(3, "a state was lost", Optional.empty()));
+        assertThat(told)
+                .containsExactly(
+                        new Report.RescaleDone(3, 7), new Report.Failed(3, "a state was lost", Optional.empty()));
         told.clear();
         reports.repeat();
-        assertThat(told).as("for a new leader").containsExactly(new Report.Failed(3, "a state was lost", Optional.empty()));
+        assertThat(told)
+                .as("for a new leader")
+                .containsExactly(new Report.Failed(3, "a state was lost", Optional.empty()));
     }
 
     @Test

@@ -14,9 +14,7 @@ class WatermarkGeneratorTest {
 
     private AbstractWatermarkGenerator generator(long disorder, long idleAfterNanos, boolean keepsLate) {
         return new WatermarkGenerator(
-                value -> (Long) value,
-                bounds(disorder, idleAfterNanos, Long.MAX_VALUE, keepsLate),
-                recorder);
+                value -> (Long) value, bounds(disorder, idleAfterNanos, Long.MAX_VALUE, keepsLate), recorder);
     }
 
     private static void batch(Operator generator, long... times) {
@@ -188,9 +186,7 @@ class WatermarkGeneratorTest {
         batch(generator, 9);
         assertThat(recorder.take()).last().isEqualTo(new Recorder.Out(Operator.NO_KEY, 9L, 9));
         var marking = new WatermarkGenerator(
-                value -> (Long) value,
-                bounds(0, Long.MAX_VALUE, Long.MAX_VALUE, true),
-                new Recorder(recorder.out));
+                value -> (Long) value, bounds(0, Long.MAX_VALUE, Long.MAX_VALUE, true), new Recorder(recorder.out));
         batch(marking, 10);
         batch(marking, 9, 10);
         assertThat(recorder.take())
@@ -259,9 +255,7 @@ class WatermarkGeneratorTest {
 
     private AbstractWatermarkGenerator holding(long disorder, long idleAfterNanos, long maxDrift) {
         return new WatermarkGenerator(
-                value -> (Long) value,
-                bounds(disorder, idleAfterNanos, maxDrift, false),
-                recorder);
+                value -> (Long) value, bounds(disorder, idleAfterNanos, maxDrift, false), recorder);
     }
 
     @Test
@@ -341,9 +335,7 @@ class WatermarkGeneratorTest {
     void afterARestartTimeMayBeEarlier() {
         var restarted = new Recorder();
         var generator = new WatermarkGenerator(
-                value -> (Long) value,
-                bounds(0, Long.MAX_VALUE, Long.MAX_VALUE, false),
-                restarted);
+                value -> (Long) value, bounds(0, Long.MAX_VALUE, Long.MAX_VALUE, false), restarted);
         generator.partitionEvent(new PartitionEvent.Added("a"));
         batchOf(generator, "a", 1, 1000);
         generator.partitionEvent(new PartitionEvent.Restart());
@@ -389,7 +381,18 @@ class WatermarkGeneratorTest {
     }
 
     /** Returns settings that are not strict, with the default limits, for timestamps in nanoseconds. */
-    private static WatermarkGenerator.Bounds bounds(long disorder, long idleAfterNanos, long maxDrift, boolean keepsLate) {
-        return new WatermarkGenerator.Bounds(disorder, idleAfterNanos, maxDrift, keepsLate, false, false, false, FutureLimits.DEFAULT, TimeUnitCheck.NANOS, new Stragglers());
+    private static WatermarkGenerator.Bounds bounds(
+            long disorder, long idleAfterNanos, long maxDrift, boolean keepsLate) {
+        return new WatermarkGenerator.Bounds(
+                disorder,
+                idleAfterNanos,
+                maxDrift,
+                keepsLate,
+                false,
+                false,
+                false,
+                FutureLimits.DEFAULT,
+                TimeUnitCheck.NANOS,
+                new Stragglers());
     }
 }

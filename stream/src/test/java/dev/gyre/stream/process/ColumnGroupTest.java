@@ -1,6 +1,5 @@
 package dev.gyre.stream.process;
 
-import dev.gyre.stream.window.WindowSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.codec.BytesIn;
@@ -14,8 +13,8 @@ import dev.gyre.stream.graph.TimeOperators;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.operator.Recorder;
 import dev.gyre.stream.state.GroupStates;
-import dev.gyre.stream.window.EventTimeOperator;
 import dev.gyre.stream.window.IntervalBounds;
+import dev.gyre.stream.window.WindowSettings;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

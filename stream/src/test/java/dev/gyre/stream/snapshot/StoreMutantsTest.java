@@ -1,6 +1,5 @@
 package dev.gyre.stream.snapshot;
 
-import dev.gyre.core.Outcome;
 import dev.gyre.stream.Mutant;
 import dev.gyre.stream.MutantList;
 import dev.gyre.testsupport.ReleaseCheck;

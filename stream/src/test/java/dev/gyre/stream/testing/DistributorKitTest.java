@@ -1,6 +1,5 @@
 package dev.gyre.stream.testing;
 
-import java.util.ArrayList;
 import static dev.gyre.stream.testing.Message.barrier;
 import static dev.gyre.stream.testing.Message.data;
 import static dev.gyre.stream.testing.Message.end;
@@ -9,6 +8,7 @@ import static dev.gyre.stream.testing.Message.idle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -23,11 +23,11 @@ class DistributorKitTest {
         two.sendLocal(data(mine, "b", 2));
         two.sendLocal(data(theirs, "c", 3));
         var received = new ArrayList<Message>();
-for (int i = 0; i < 4; i++) {
-received.addAll(two.step());
-}
-assertThat(two.sent(1)).containsExactly(data(theirs, "a", 1), data(theirs, "c", 3));
-assertThat(received).containsExactly(data(mine, "b", 2));
+        for (int i = 0; i < 4; i++) {
+            received.addAll(two.step());
+        }
+        assertThat(two.sent(1)).containsExactly(data(theirs, "a", 1), data(theirs, "c", 3));
+        assertThat(received).containsExactly(data(mine, "b", 2));
     }
 
     @Test

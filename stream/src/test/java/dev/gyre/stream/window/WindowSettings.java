@@ -13,6 +13,7 @@ public final class WindowSettings {
     /** Returns the settings of an operator that preserves the order of records, emits all updates, and may drop late records. */
     public static Settings of(String name, long lateness, boolean keepsLate) {
         var policies = List.of(LatePolicy.ACCEPT, LatePolicy.ACCEPT);
-        return new Settings(name, lateness, keepsLate ? Set.of(0, 1) : Set.of(), policies, false, () -> Readers.NO_WINDOWS);
+        return new Settings(
+                name, lateness, keepsLate ? Set.of(0, 1) : Set.of(), policies, false, () -> Readers.NO_WINDOWS);
     }
 }

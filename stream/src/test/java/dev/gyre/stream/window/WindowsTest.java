@@ -175,8 +175,8 @@ class WindowsTest {
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // an operator takes objects
     private Operator counts(Windows windows, long lateness) {
-        var factory = TimeOperators.windows(
-                WindowSettings.of("counts", lateness, true), windows, new Aggregates.Count<>());
+        var factory =
+                TimeOperators.windows(WindowSettings.of("counts", lateness, true), windows, new Aggregates.Count<>());
         var operator = (KeyedStateOperator<?>) factory.create(new Vertex.Site(0, Instances.GROUPS), recorder);
         for (int group = 0; group < Instances.GROUPS; group++) {
             operator.open(group);

@@ -160,7 +160,19 @@ final class Cluster {
             if (node.worker != null) {
                 node.worker.rescale(begun);
             } else if (begun.rescale().to().workers().contains(node.id)) {
-                node.worker = new Worker(plan, new WorkerSetup(node.id, 1, begun.rescale().to(), Optional.of(begun), new RestoredState(Types.builtIn()), snapshots, SinkEnvironment.UNKNOWN, Optional.empty()), node, new WorkerHost(() -> 0, () -> () -> {}));
+                node.worker = new Worker(
+                        plan,
+                        new WorkerSetup(
+                                node.id,
+                                1,
+                                begun.rescale().to(),
+                                Optional.of(begun),
+                                new RestoredState(Types.builtIn()),
+                                snapshots,
+                                SinkEnvironment.UNKNOWN,
+                                Optional.empty()),
+                        node,
+                        new WorkerHost(() -> 0, () -> () -> {}));
                 ends.forEach(node.worker::sourceFinished);
             }
         }
@@ -195,7 +207,19 @@ final class Cluster {
         }
         workers.forEach(id -> {
             var node = nodes.get(id);
-            node.worker = new Worker(plan, new WorkerSetup(id, 1, assignment, Optional.empty(), new RestoredState(Types.builtIn()), snapshots, SinkEnvironment.UNKNOWN, Optional.empty()), node, new WorkerHost(() -> 0, () -> () -> {}));
+            node.worker = new Worker(
+                    plan,
+                    new WorkerSetup(
+                            id,
+                            1,
+                            assignment,
+                            Optional.empty(),
+                            new RestoredState(Types.builtIn()),
+                            snapshots,
+                            SinkEnvironment.UNKNOWN,
+                            Optional.empty()),
+                    node,
+                    new WorkerHost(() -> 0, () -> () -> {}));
             owners.forEach((source, places) -> places.forEach((name, owner) -> {
                 if (owner.equals(id)) {
                     node.worker.openPartition(source, name);

@@ -1,6 +1,5 @@
 package dev.gyre.stream.worker;
 
-import dev.gyre.stream.api.SinkEnvironment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import dev.gyre.stream.api.Keyed;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.checkpoint.SnapshotSettings;
@@ -113,9 +113,21 @@ class IncrementsTest {
         Here(int id, Assignment assignment, RestoredState restored) {
             this.id = id;
             long in = generation;
-            var how =
-                    new SnapshotSettings(JOB.types(), number -> number + "-of-" + id + "-in-" + in, portionBytes, true, Optional::empty);
-            worker = new Worker(JOB.plan(), new WorkerSetup(id, in, assignment, Optional.empty(), restored, how, SinkEnvironment.UNKNOWN, Optional.empty()), this, new WorkerHost(() -> 0, () -> () -> {}));
+            var how = new SnapshotSettings(
+                    JOB.types(), number -> number + "-of-" + id + "-in-" + in, portionBytes, true, Optional::empty);
+            worker = new Worker(
+                    JOB.plan(),
+                    new WorkerSetup(
+                            id,
+                            in,
+                            assignment,
+                            Optional.empty(),
+                            restored,
+                            how,
+                            SinkEnvironment.UNKNOWN,
+                            Optional.empty()),
+                    this,
+                    new WorkerHost(() -> 0, () -> () -> {}));
         }
 
         @Override

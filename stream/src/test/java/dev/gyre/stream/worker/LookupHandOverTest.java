@@ -1,9 +1,9 @@
 package dev.gyre.stream.worker;
 
-import dev.gyre.stream.api.SinkEnvironment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.Job;
+import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.checkpoint.SnapshotSettings;
 import dev.gyre.stream.exchange.Assignment;
@@ -60,7 +60,15 @@ class LookupHandOverTest {
         Node(int id) {
             this.id = id;
             var snapshots = new SnapshotSettings(job.types(), String::valueOf, 1 << 16, false, Optional::empty);
-            var setup = new WorkerSetup(id, 1, BOTH, Optional.empty(), new RestoredState(job.types()), snapshots, SinkEnvironment.UNKNOWN, Optional.empty());
+            var setup = new WorkerSetup(
+                    id,
+                    1,
+                    BOTH,
+                    Optional.empty(),
+                    new RestoredState(job.types()),
+                    snapshots,
+                    SinkEnvironment.UNKNOWN,
+                    Optional.empty());
             worker = new Worker(job.plan(), setup, this, new WorkerHost(() -> 0, () -> () -> {}));
         }
 

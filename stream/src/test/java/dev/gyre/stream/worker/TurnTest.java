@@ -1,6 +1,5 @@
 package dev.gyre.stream.worker;
 
-import dev.gyre.stream.api.SinkEnvironment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.Job;
@@ -8,6 +7,7 @@ import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.api.WindowResult;
 import dev.gyre.stream.api.Windows;
@@ -152,11 +152,15 @@ class TurnTest {
 
     private void begin(Job job) {
         var assignment = Assignment.of(1, job.plan().groups(), List.of(0, 1));
-        var how = new SnapshotSettings(job.types(), snapshot -> "snapshot-" + snapshot, portionBytes, true, Optional::empty);
+        var how = new SnapshotSettings(
+                job.types(), snapshot -> "snapshot-" + snapshot, portionBytes, true, Optional::empty);
         for (int id : assignment.workers()) {
             var restored = new RestoredState(Types.builtIn());
-            var setup = new WorkerSetup(id, 1, assignment, Optional.empty(), restored, how, SinkEnvironment.UNKNOWN, Optional.empty());
-            workers.put(id, new Worker(job.plan(), setup, new Direct(id, workers), new WorkerHost(() -> 0, () -> () -> {})));
+            var setup = new WorkerSetup(
+                    id, 1, assignment, Optional.empty(), restored, how, SinkEnvironment.UNKNOWN, Optional.empty());
+            workers.put(
+                    id,
+                    new Worker(job.plan(), setup, new Direct(id, workers), new WorkerHost(() -> 0, () -> () -> {})));
         }
         workers.forEach((id, worker) -> worker.openPartition("in", id.toString()));
     }

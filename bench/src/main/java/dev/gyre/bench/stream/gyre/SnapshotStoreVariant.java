@@ -1,7 +1,5 @@
 package dev.gyre.bench.stream.gyre;
 
-import dev.gyre.stream.node.Deployment;
-import dev.gyre.stream.transport.TransportMode;
 import dev.gyre.bench.Scratch;
 import dev.gyre.bench.stream.StreamContender;
 import dev.gyre.bench.stream.Workload;
@@ -11,12 +9,14 @@ import dev.gyre.core.host.LocalSender;
 import dev.gyre.core.host.LocalSettings;
 import dev.gyre.raft.core.Timing;
 import dev.gyre.stream.control.ControlSettings;
+import dev.gyre.stream.node.Deployment;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.ReplicatedSnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
+import dev.gyre.stream.transport.TransportMode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -86,7 +86,20 @@ public enum SnapshotStoreVariant {
                 var stores = this == IN_MEMORY
                         ? SnapshotStores.of(memory.store(loop::run))
                         : ReplicatedSnapshots.stores(ReplicatedSnapshots.Settings.defaults());
-                var settings = new JobNodeSettings(job.plan(), job.types(), control, TIMING, this == ON_DISK, NODES, stores, loop::runAll, new Watching(ends), new TransportMode.Direct(), JobNodeSettings.PORTION_BYTES, Deployment.CLUSTER, JobNodeSettings.RESTARTS);
+                var settings = new JobNodeSettings(
+                        job.plan(),
+                        job.types(),
+                        control,
+                        TIMING,
+                        this == ON_DISK,
+                        NODES,
+                        stores,
+                        loop::runAll,
+                        new Watching(ends),
+                        new TransportMode.Direct(),
+                        JobNodeSettings.PORTION_BYTES,
+                        Deployment.CLUSTER,
+                        JobNodeSettings.RESTARTS);
                 ServiceFactory<JobMessage, JobNode.Signal> factory = node -> new JobNode(node, settings);
                 host.start(id, JobMessage.class, factory);
             }
