@@ -1,6 +1,5 @@
 package dev.gyre.stream.checkpoint;
 
-import static dev.gyre.stream.async.Promises.after;
 import static dev.gyre.stream.async.Promises.all;
 
 import dev.gyre.core.Promise;
@@ -99,9 +98,9 @@ public final class DatabaseFiles {
         var trust = new DiskState.Trust(
                 origin == SnapshotOrigin.THIS_RUN, origin.isOfSameProgram(), FileChecksums.cover(image));
         var recent = recentFiles(image);
-        var fetched = after(
-                background.run(() -> lease.prepare(image)),
-                directory -> all(image.files().stream()
+        var fetched = background
+                .run(() -> lease.prepare(image))
+                .andThen(directory -> all(image.files().stream()
                         .map(file -> fetch(
                                         file, directory.resolve(file.name()), downloads, origin, recent.contains(file))
                                 .map(isIntact -> {
@@ -109,17 +108,15 @@ public final class DatabaseFiles {
                                     return isIntact;
                                 }))
                         .toList()));
-        return after(
-                fetched,
-                intact -> intact.contains(false)
-                        ? Promises.ok(false)
-                        : background.run(() -> lease.restore(image, trust)).map(isAdopted -> {
-                            if (isAdopted && origin != SnapshotOrigin.FOREIGN) {
-                                image.files().forEach(file -> reusable.put(file.name(), file));
-                            }
+        return fetched.andThen(intact -> intact.contains(false)
+                ? Promises.ok(false)
+                : background.run(() -> lease.restore(image, trust)).map(isAdopted -> {
+                    if (isAdopted && origin != SnapshotOrigin.FOREIGN) {
+                        image.files().forEach(file -> reusable.put(file.name(), file));
+                    }
 
-                            return true;
-                        }));
+                    return true;
+                }));
     }
 
     /**
@@ -154,15 +151,16 @@ public final class DatabaseFiles {
             }
             return isIntact;
         });
-        Supplier<Promise<Boolean>> download = () -> after(
-                after(downloads.download(file, local), copied -> verify.get()),
-                isIntact -> isIntact ? kept.add(file, local) : Promises.ok(false));
+        Supplier<Promise<Boolean>> download = () -> downloads
+                .download(file, local)
+                .andThen(copied -> verify.get())
+                .andThen(isIntact -> isIntact ? kept.add(file, local) : Promises.ok(false));
         Supplier<Promise<Boolean>> copy =
-                () -> after(kept.restore(file, local), isKept -> isKept ? Promises.ok(true) : download.get());
+                () -> kept.restore(file, local).andThen(isKept -> isKept ? Promises.ok(true) : download.get());
         if (origin == SnapshotOrigin.FOREIGN) {
             return copy.get(); // a savepoint must not share its blocks with a running job
         }
-        return after(downloads.link(file, local), isLinked -> {
+        return downloads.link(file, local).andThen(isLinked -> {
             if (!isLinked) {
                 return copy.get();
             }
@@ -245,10 +243,10 @@ public final class DatabaseFiles {
 
         /** Takes the checkpoint and stores its new files, after all references have been written. */
         Promise<DatabaseImage> store() {
-            var stored = after(
-                    background.run(checkpoint::take),
-                    local ->
-                            after(existing(), exists -> after(storeFiles(local, exists), image -> keep(local, image))));
+            var stored = background
+                    .run(checkpoint::take)
+                    .andThen(local -> existing()
+                            .andThen(exists -> storeFiles(local, exists).andThen(image -> keep(local, image))));
             stored.whenDone(outcome -> {
                 checkpoint.abandon();
                 background
@@ -292,7 +290,7 @@ public final class DatabaseFiles {
         private Promise<StoredFile> storeFile(StoredFile local, Predicate<String> exists) {
             var known = reusable.get(local.name());
             if (known == null) {
-                return after(transfers.checksum(Path.of(local.object())), checksum -> upload(local, checksum));
+                return transfers.checksum(Path.of(local.object())).andThen(checksum -> upload(local, checksum));
             }
             uncommitted.reused(known.object(), snapshot);
             long expected = FileChecksums.in(known.object()).orElseThrow();
@@ -302,7 +300,7 @@ public final class DatabaseFiles {
             if (!damaged.contains(known.object()) || beyondRepair.contains(known.object())) {
                 return Promises.ok(known);
             }
-            return after(transfers.checksum(Path.of(local.object())), checksum -> {
+            return transfers.checksum(Path.of(local.object())).andThen(checksum -> {
                 if (checksum == expected) {
                     return upload(local, expected);
                 }

@@ -174,9 +174,8 @@ public final class FileCatalogue {
     /** Deletes the files that only aborted snapshots refer to, as far as those are ruled out, and returns their names. */
     Promise<List<String>> deleteAborted(Map<String, Span> spans) {
         var store = running.get();
-        return Promises.after(
-                ruledOut(store),
-                isRuledOut -> delete(
+        return ruledOut(store)
+                .andThen(isRuledOut -> delete(
                         store,
                         spans.entrySet().stream()
                                 .filter(file -> isRuledOut.test(file.getValue()))
@@ -229,7 +228,7 @@ public final class FileCatalogue {
                     .distinct()
                     .map(this::addFiles)
                     .toList();
-            return Promises.after(Promises.all(reads), read -> {
+            return Promises.all(reads).andThen(read -> {
                 var released = files.retain(needed);
                 return lists
                         ? sweepAll()
@@ -260,7 +259,7 @@ public final class FileCatalogue {
             boolean hasAborted =
                     firstUndecided > last.map(CommittedSnapshot::snapshot).orElse(0L) + 1;
             Promise<Predicate<Span>> aborted = hasAborted ? ruledOut(store) : Promises.ok(span -> false);
-            return Promises.after(aborted, isRuledOut -> listAndDelete(name -> isObsolete(name, isRuledOut)))
+            return aborted.andThen(isRuledOut -> listAndDelete(name -> isObsolete(name, isRuledOut)))
                     .map(listed -> {
                         reportMissing(listed);
                         schedule.listed(listed.size(), isRunning);
@@ -276,8 +275,7 @@ public final class FileCatalogue {
             };
             var deleted = store instanceof BucketSnapshots bucket && mayHaveUploads
                     ? bucket.sweep(visit)
-                    : Promises.after(
-                            store.list(), names -> delete(store, names.stream().filter(visit)));
+                    : store.list().andThen(names -> delete(store, names.stream().filter(visit)));
             mayHaveUploads = false;
             return deleted.map(names -> listed);
         }

@@ -1,7 +1,6 @@
 package dev.gyre.stream.checkpoint;
 
-import static dev.gyre.stream.async.Promises.after;
-
+import java.util.function.Supplier;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
@@ -58,8 +57,8 @@ final class FileTransfers {
      */
     Promise<StoredFile> upload(StoredFile file, Path local, BooleanSupplier isWanted) {
         var limit = file.size() > 2 * PIECE_BYTES ? largeUploads : transfers;
-        return limit.run(() ->
-                after(isWanted.getAsBoolean() ? store.putLink(file.object(), local) : unwanted(), isLinked -> {
+        Supplier<Promise<Boolean>> link = () -> isWanted.getAsBoolean() ? store.putLink(file.object(), local) : unwanted();
+return limit.run(() -> link.get().andThen(isLinked -> {
                     if (isLinked) {
                         return Promises.ok(file);
                     }
@@ -67,10 +66,10 @@ final class FileTransfers {
                     var copied = eachPiece(
                             file,
                             (offset, length) -> isWanted.getAsBoolean()
-                                    ? after(onDisk(() -> read(local, offset, length)), writing::write)
+                                    ? onDisk(() -> read(local, offset, length)).andThen(writing::write)
                                     : unwanted());
                     copied.whenDone(outcome -> Outcomes.error(outcome).ifPresent(error -> writing.giveUp()));
-                    return after(copied, done -> writing.finish()).map(stored -> file);
+                    return copied.andThen(done -> writing.finish()).map(stored -> file);
                 }));
     }
 
@@ -89,8 +88,8 @@ final class FileTransfers {
             if (downloadFailure.isPresent()) {
                 return Promise.of(Outcome.of(downloadFailure.get()));
             }
-            var piece = after(
-                    store.read(file.object(), offset, length), bytes -> onDisk(() -> write(local, offset, bytes)));
+            var piece = store.read(file.object(), offset, length)
+                    .andThen(bytes -> onDisk(() -> write(local, offset, bytes)));
             piece.whenDone(outcome -> downloadFailure = downloadFailure.or(() -> Outcomes.error(outcome)));
             return piece;
         }));
@@ -132,7 +131,7 @@ final class FileTransfers {
         Promise<Integer> last = Promises.ok(0);
         for (long next = 0; next < file.size(); next += PIECE_BYTES) {
             long offset = next;
-            last = after(last, previous -> step.apply(offset, (int) Math.min(PIECE_BYTES, file.size() - offset)));
+            last = last.andThen(previous -> step.apply(offset, (int) Math.min(PIECE_BYTES, file.size() - offset)));
         }
         return last.map(done -> file);
     }

@@ -32,7 +32,7 @@ final class PartFiles {
     }
 
     private Promise<Files> findShared(SnapshotStore store, SnapshotStore.Stored part) {
-        return Promises.after(SnapshotPart.readIndex(store, part), index -> {
+        return SnapshotPart.readIndex(store, part).andThen(index -> {
             var image = index.stream()
                     .filter(ref -> ref.section().equals(Section.DATABASE_IMAGE))
                     .findFirst();

@@ -170,10 +170,8 @@ public final class StateRestorer {
         var last = files.expect(
                 wanted.stream().map(part -> part.image().orElseThrow()).toList());
         for (var part : wanted) {
-            last = Promises.after(
-                    last,
-                    previous -> files.restore(part.image().orElseThrow(), store, origin)
-                            .map(isOpen -> isOpen && opened.add(part)));
+            last = last.andThen(previous ->
+                    files.restore(part.image().orElseThrow(), store, origin).map(isOpen -> isOpen && opened.add(part)));
         }
         return last;
     }
@@ -303,7 +301,7 @@ public final class StateRestorer {
     }
 
     private static Promise<byte[]> readWithDelta(SnapshotPart part, SectionRef base, SectionRef delta) {
-        return Promises.after(Promises.all(List.of(part.read(base), part.read(delta))), both -> {
+        return Promises.all(List.of(part.read(base), part.read(delta))).andThen(both -> {
             try {
                 return Promises.ok(new DeltaBase(both.getFirst()).apply(new BytesIn(both.getLast(), delta.object())));
             } catch (CodecException e) {

@@ -27,18 +27,18 @@ public record StoredSnapshot(List<SnapshotPart> parts, StoredState state) {
 
     /** Reads the index and the manifest of every part. The promise fails with the first error of the store. */
     public static Promise<StoredSnapshot> open(SnapshotStore store, CommittedSnapshot snapshot) {
-        return Promises.after(openParts(store, snapshot), parts -> {
+        return openParts(store, snapshot).andThen(parts -> {
             var manifests = parts.stream()
                     .flatMap(part -> part.find(MANIFEST).map(part::read).stream())
                     .toList();
-            return Promises.after(Promises.all(manifests), bytes -> Promise.of(decode(parts, bytes)));
+            return Promises.all(manifests).andThen(bytes -> Promise.of(decode(parts, bytes)));
         });
     }
 
     /** Reads {@code sections} from every part that has them. The promise fails with the first error of the store. */
     static Promise<List<Map.Entry<Section, byte[]>>> read(
             SnapshotStore store, CommittedSnapshot snapshot, List<Section> sections) {
-        return Promises.after(openParts(store, snapshot), parts -> read(parts, sections));
+        return openParts(store, snapshot).andThen(parts -> read(parts, sections));
     }
 
     /** Reads these sections from each part that has them. */

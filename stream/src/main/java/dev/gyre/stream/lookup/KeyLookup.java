@@ -1,7 +1,5 @@
 package dev.gyre.stream.lookup;
 
-import static dev.gyre.stream.async.Promises.after;
-
 import dev.gyre.core.Promise;
 import dev.gyre.stream.api.StateSpec;
 import dev.gyre.stream.async.Promises;
@@ -71,11 +69,10 @@ final class KeyLookup {
 
     /** Returns a promise of the state, in the form of {@link StateReader#read}. */
     Promise<Optional<Object>> run() {
-        var begun = after(access.run(() -> decoder.spansOf(List.of(address.key()))), this::readRow);
+        var begun = access.run(() -> decoder.spansOf(List.of(address.key()))).andThen(this::readRow);
 
-        return after(
-                after(begun, any -> Promises.repeat(() -> !maps.isEmpty(), this::readPages)),
-                done -> access.run(this::answer));
+        return begun.andThen(any -> Promises.repeat(() -> !maps.isEmpty(), this::readPages))
+                .andThen(done -> access.run(this::answer));
     }
 
     private Optional<Object> answer() {

@@ -1,6 +1,5 @@
 package dev.gyre.stream.lookup;
 
-import static dev.gyre.stream.async.Promises.after;
 import static dev.gyre.stream.async.Promises.all;
 
 import dev.gyre.core.Promise;
@@ -80,7 +79,7 @@ final class RangeScan {
                         && index.groups().values().stream().allMatch(StoredGroup::isOnDisk)
                 ? tryNumbers(lower.longValue(), 0)
                 : visitAll();
-        return after(scan, done -> access.run(result::entries));
+        return scan.andThen(done -> access.run(result::entries));
     }
 
     Progress progress() {
@@ -112,9 +111,9 @@ final class RangeScan {
                 .filter(group -> byGroup.containsKey(group.getKey()))
                 .map(group -> new Visit(group.getValue(), Optional.ofNullable(byGroup.get(group.getKey()))))
                 .toList();
-        return after(
-                visit(some),
-                done -> last == Long.MAX_VALUE ? Promises.ok(true) : tryNumbers(last + 1, tried + last - first + 1));
+        return visit(some)
+                .andThen(done ->
+                        last == Long.MAX_VALUE ? Promises.ok(true) : tryNumbers(last + 1, tried + last - first + 1));
     }
 
     private long highestNumber() {
@@ -150,9 +149,9 @@ final class RangeScan {
             var group = visit.group;
             bytes += visit.heapBytes();
             if (group.isOnDisk()) {
-                reads.add(after(
-                        access.outlineOf(group),
-                        outline -> address.isOfWindows() ? readPortions(group, outline) : readRows(visit, outline)));
+                reads.add(access.outlineOf(group)
+                        .andThen(outline ->
+                                address.isOfWindows() ? readPortions(group, outline) : readRows(visit, outline)));
             } else {
                 readBytes.addAndGet(group.bytes());
                 whole.add(access.sectionsOf(group));
@@ -160,9 +159,8 @@ final class RangeScan {
         } while (!unread.isEmpty()
                 && reads.size() + whole.size() < GROUPS_PER_STEP
                 && bytes + unread.element().heapBytes() <= access.maxHeapBytes());
-        reads.add(after(
-                all(whole),
-                groups -> access.run(() -> {
+        reads.add(all(whole)
+                .andThen(groups -> access.run(() -> {
                     groups.forEach(this::offer);
                     return true;
                 })));
@@ -173,10 +171,11 @@ final class RangeScan {
         var portions = new GroupPortions(outline, group.part().rows());
         return Promises.repeat(
                 portions::hasMore,
-                () -> after(access.watch(group, portions.next(GroupAccess.PORTION_BYTES)), section -> {
-                    readBytes.addAndGet(section.length);
-                    return access.run(() -> offer(List.of(section)));
-                }));
+                () -> access.watch(group, portions.next(GroupAccess.PORTION_BYTES))
+                        .andThen(section -> {
+                            readBytes.addAndGet(section.length);
+                            return access.run(() -> offer(List.of(section)));
+                        }));
     }
 
     private Promise<Boolean> readRows(Visit visit, OutlinedGroup outline) {

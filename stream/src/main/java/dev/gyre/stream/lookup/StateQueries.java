@@ -1,6 +1,5 @@
 package dev.gyre.stream.lookup;
 
-import static dev.gyre.stream.async.Promises.after;
 import static dev.gyre.stream.async.Promises.all;
 
 import dev.gyre.core.ErrorCode;
@@ -207,17 +206,15 @@ public final class StateQueries {
             return failed(Errors.unavailable(MAX_PENDING + " queries are already in progress: retry later"));
         }
         pending++;
-        var answer = after(
-                Promise.of(Outcome.attempt(checking)),
-                lookup -> after(latestSnapshot(), snapshot -> attempt(lookup, snapshot, MAX_ATTEMPTS)));
+        var answer = Promise.of(Outcome.attempt(checking))
+                .andThen(lookup -> latestSnapshot().andThen(snapshot -> attempt(lookup, snapshot, MAX_ATTEMPTS)));
         answer.whenDone(outcome -> pending--);
         return answer;
     }
 
     private Promise<Snapshot> latestSnapshot() {
-        return after(
-                unavailableIfFailed(latest.get(), "cannot find out which snapshot is the last"),
-                last -> last.isPresent()
+        return unavailableIfFailed(latest.get(), "cannot find out which snapshot is the last")
+                .andThen(last -> last.isPresent()
                         ? Promises.ok(last.get())
                         : failed(Errors.unavailable(
                                 "job " + Errors.quoted(plan.manifest().job())
@@ -237,18 +234,18 @@ public final class StateQueries {
         if (attempts == 0 || !isUnavailable(previous.outcome)) {
             return Promise.of(previous.outcome);
         }
-        return after(latestSnapshot(), last -> {
+        return latestSnapshot().andThen(last -> {
             if (last.id() == previous.snapshot) {
                 return Promise.of(previous.outcome);
             }
             return MAX_ATTEMPTS - attempts < ATTEMPTS_WITHOUT_LEASE
                     ? attempt(lookup, last, attempts)
-                    : after(leases.run(() -> readLeased(lookup)), next -> retry(lookup, next, attempts - 1));
+                    : leases.run(() -> readLeased(lookup)).andThen(next -> retry(lookup, next, attempts - 1));
         });
     }
 
     private <R> Promise<Attempt<R>> readLeased(Lookup<R> lookup) {
-        return after(latestSnapshot(), snapshot -> {
+        return latestSnapshot().andThen(snapshot -> {
             var reading = read(lookup, snapshot);
             readers.lease(snapshot.id(), reading);
             return reading.then(outcome -> Promises.ok(new Attempt<>(snapshot.id(), outcome)));
@@ -256,7 +253,7 @@ public final class StateQueries {
     }
 
     private <R> Promise<R> read(Lookup<R> lookup, Snapshot snapshot) {
-        return after(index(snapshot, lookup.reader.name()), index -> read(lookup, snapshot.id(), index));
+        return index(snapshot, lookup.reader.name()).andThen(index -> read(lookup, snapshot.id(), index));
     }
 
     private Promise<StoredSnapshot> open(Snapshot snapshot) {
@@ -295,11 +292,9 @@ public final class StateQueries {
         if (known != null && !(known.isDone() && Outcomes.error(known.outcome()).isPresent())) {
             return known;
         }
-        var index = after(
-                fromStore(open(snapshot), snapshot.id()),
-                stored -> after(
-                        fromStore(OperatorIndex.readDescription(stored, operator), snapshot.id()),
-                        description ->
+        var index = fromStore(open(snapshot), snapshot.id())
+                .andThen(stored -> fromStore(OperatorIndex.readDescription(stored, operator), snapshot.id())
+                        .andThen(description ->
                                 inBackground(() -> OperatorIndex.of(stored, operator, description, plan, types))));
         indexes.put(operator, index);
         return index;
@@ -311,46 +306,46 @@ public final class StateQueries {
         if (index.groups().isEmpty()) { // and so there are no types to convert a key to
             return absent.get();
         }
-        return after(inBackground(() -> lookup.reader.resolve(lookup.given, index.signature())), resolved -> {
-            var address = resolved.map(Address::asStored).orElse(null);
-            var access = new Access(lookup.reader, snapshot);
-            Function<Optional<Object>, Promise<R>> answer = state -> inBackground(() -> lookup.answer(snapshot, state));
-            if (address != null && address.key() instanceof KeyRange) {
-                var scan = new RangeScan(lookup.reader, address, index, access, loads);
-                var entries = scan.run();
-                scans.add(scan);
-                entries.whenDone(outcome -> scans.remove(scan));
-                return after(entries, answer);
-            }
-            var stored = address == null
-                    ? null
-                    : index.groupOf(KeyHash.of(address.key())).orElse(null);
-            if (address == null || stored == null) {
-                return absent.get();
-            }
-            if (stored.isOnDisk()) {
-                return (address.kind() == StateSpec.Kind.VALUE ? seeks : loads)
-                        .run(() -> after(
-                                access.outlineOf(stored),
-                                outline -> after(
-                                        new KeyLookup(
+        return inBackground(() -> lookup.reader.resolve(lookup.given, index.signature()))
+                .andThen(resolved -> {
+                    var address = resolved.map(Address::asStored).orElse(null);
+                    var access = new Access(lookup.reader, snapshot);
+                    Function<Optional<Object>, Promise<R>> answer =
+                            state -> inBackground(() -> lookup.answer(snapshot, state));
+                    if (address != null && address.key() instanceof KeyRange) {
+                        var scan = new RangeScan(lookup.reader, address, index, access, loads);
+                        var entries = scan.run();
+                        scans.add(scan);
+                        entries.whenDone(outcome -> scans.remove(scan));
+                        return entries.andThen(answer);
+                    }
+                    var stored = address == null
+                            ? null
+                            : index.groupOf(KeyHash.of(address.key())).orElse(null);
+                    if (address == null || stored == null) {
+                        return absent.get();
+                    }
+                    if (stored.isOnDisk()) {
+                        return (address.kind() == StateSpec.Kind.VALUE ? seeks : loads)
+                                .run(() -> access.outlineOf(stored)
+                                        .andThen(outline -> new KeyLookup(
                                                         lookup.reader,
                                                         address,
                                                         index.watermark(),
                                                         stored,
                                                         outline,
                                                         access)
-                                                .run(),
-                                        answer)));
-            }
-            return after(
-                    access.decoded(stored),
-                    group -> inBackground(() -> {
-                        synchronized (group) {
-                            return lookup.answer(snapshot, lookup.reader.read(group, address, index.watermark()));
-                        }
-                    }));
-        });
+                                                .run()
+                                                .andThen(answer)));
+                    }
+                    return access.decoded(stored)
+                            .andThen(group -> inBackground(() -> {
+                                synchronized (group) {
+                                    return lookup.answer(
+                                            snapshot, lookup.reader.read(group, address, index.watermark()));
+                                }
+                            }));
+                });
     }
 
     /** The access to the groups of one operator in one snapshot. */
@@ -367,7 +362,7 @@ public final class StateQueries {
             return cache.get(
                     group.chain(),
                     GroupCache.heapBytes(group.bytes()),
-                    () -> loads.run(() -> after(sectionsOf(group), sections -> run(() -> reader.decode(sections)))));
+                    () -> loads.run(() -> sectionsOf(group).andThen(sections -> run(() -> reader.decode(sections)))));
         }
 
         @Override
@@ -396,15 +391,14 @@ public final class StateQueries {
         @Override
         public Promise<Boolean> forEach(
                 OperatorIndex.StoredGroup group, ImageReader.Pass rows, Consumer<List<StoredRow>> action) {
-            Supplier<Promise<Boolean>> read = () -> after(
-                    watch(group, rows.next(PORTION_BYTES)),
-                    portion -> run(() -> {
+            Supplier<Promise<Boolean>> read = () -> watch(group, rows.next(PORTION_BYTES))
+                    .andThen(portion -> run(() -> {
                         action.accept(portion);
                         return true;
                     }));
             return Promises.repeat(
                     rows::hasMore,
-                    () -> after(watch(group, rows.sizeOfNext(PORTION_BYTES)), bytes -> {
+                    () -> watch(group, rows.sizeOfNext(PORTION_BYTES)).andThen(bytes -> {
                         if (bytes <= 2L * PORTION_BYTES) {
                             return bytes == 0 ? Promises.ok(true) : read.get();
                         }

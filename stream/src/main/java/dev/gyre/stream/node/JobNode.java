@@ -629,9 +629,8 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     }
 
     private Promise<Boolean> acknowledgeInLog(String code) {
-        return Promises.after(
-                raft.read(),
-                index -> state.unacknowledged().stream()
+        return raft.read()
+                .andThen(index -> state.unacknowledged().stream()
                                 .anyMatch(finding -> finding.code().equals(code))
                         ? raft.submit(ControlState.acknowledging(code)).map(applied -> true)
                         : Promises.ok(false));

@@ -83,7 +83,7 @@ public final class NodeHandle implements JobHandle {
 
     /** Requests the status once the job has stopped, or after a few seconds. */
     public CompletableFuture<Outcome<StatusRecord>> statusWhenStopped() {
-        return reads.submit(TIMEOUT, () -> Promises.after(job.awaitStop(), hasStopped -> currentStatus()));
+        return reads.submit(TIMEOUT, () -> job.awaitStop().andThen(hasStopped -> currentStatus()));
     }
 
     /** Requests the job's recent history, and what its workers have noticed. */

@@ -242,7 +242,7 @@ final class SavepointWriter {
                 var stored = watched(part.readStored(section), () -> List.of(section.object()));
                 reads.add(
                         readsRows && part.isOutline(section)
-                                ? Promises.after(stored, outline -> verifyRows(part, section, outline))
+                                ? stored.andThen(outline -> verifyRows(part, section, outline))
                                 : stored.map(content -> true));
             }
             int next = from + reads.size();
@@ -274,7 +274,7 @@ final class SavepointWriter {
                     .toList();
             int groups = state.snapshotGroups().orElse(state.groups());
             after(
-                    Promises.after(all(copies), copied -> folder.complete(groups, snapshot)),
+                    all(copies).andThen(copied -> folder.complete(groups, snapshot)),
                     saved -> end(new Answered(
                             new Answer.Done(id, "snapshot " + saved.snapshot() + " is in " + folder.place()))));
         }
@@ -297,15 +297,15 @@ final class SavepointWriter {
             }
             int length = (int) Math.min(PIECE_BYTES, end - offset);
             boolean isLast = offset + length == end;
-            return Promises.after(
-                    watched(read(object, offset, length, isLast, checksum), () -> List.of(object)), piece -> {
+            return watched(read(object, offset, length, isLast, checksum), () -> List.of(object))
+                    .andThen(piece -> {
                         copiedBytes += length;
                         return folder.write(object, offset, piece, isLast);
                     });
         }
 
         private Promise<byte[]> read(String object, long offset, int length, boolean isLast, CRC32C checksum) {
-            return Promises.after(store.read(object, offset, length), piece -> {
+            return store.read(object, offset, length).andThen(piece -> {
                 checksum.update(piece);
                 return Promise.of(
                         isLast && !FileChecksums.allows(object, checksum.getValue())

@@ -1,6 +1,5 @@
 package dev.gyre.stream.rows;
 
-import static dev.gyre.stream.async.Promises.after;
 import static dev.gyre.stream.async.Promises.all;
 import static dev.gyre.stream.rows.RowsReference.RANGE_BYTES;
 
@@ -169,7 +168,7 @@ public final class ImageReader implements RowCursor.Source {
 
         @Override
         public Promise<List<StoredRow>> next(long maxBytes) {
-            return after(sizeOfNext(maxBytes), size -> {
+            return sizeOfNext(maxBytes).andThen(size -> {
                 var taken = new ArrayList<Found>();
                 for (long bytes = 0; bytes < size; bytes += taken.getLast().bytes()) {
                     taken.add(listed.remove());
@@ -180,7 +179,7 @@ public final class ImageReader implements RowCursor.Source {
 
         private Promise<Boolean> list(long maxBytes) {
             var listing = new Listing(spans, position, maxBytes);
-            return after(listing.read(), rows -> {
+            return listing.read().andThen(rows -> {
                 position = KeySpans.successor(listing.last);
                 count += rows.size();
                 if (!hasMore() && expected.orElse(count) != count) {
@@ -243,14 +242,13 @@ public final class ImageReader implements RowCursor.Source {
                 }
             }
             var blocks = new ArrayList<Block>();
-            var indexed = after(
-                    all(tops),
-                    read -> fetchLowest(
+            var indexed = all(tops)
+                    .andThen(read -> fetchLowest(
                             partitions,
                             maxBytes / ROWS_PER_INDEX,
                             block -> (bytes, from, length) -> blocks.addAll(
                                     wanted(block.run, block.first, TableFormat.indexEntries(bytes, from, length)))));
-            return after(indexed, read -> rowsIn(blocks));
+            return indexed.andThen(read -> rowsIn(blocks));
         }
 
         private List<Block> wanted(Run run, byte[] lowest, List<IndexEntry> entries) {
@@ -315,7 +313,7 @@ public final class ImageReader implements RowCursor.Source {
             var top = new ArrayList<Extent>();
             var footer = new Extent(Math.max(0, file.size() - TableFormat.FOOTER_BYTES), TableFormat.FOOTER_BYTES);
             var piece = new Piece(footer, (bytes, from, length) -> top.add(TableFormat.indexOf(bytes)));
-            known = after(fetch(file, List.of(piece)), read -> readIndex(file, top));
+            known = fetch(file, List.of(piece)).andThen(read -> readIndex(file, top));
             indexes.put(file.name(), known);
         }
         return known;
@@ -369,8 +367,8 @@ public final class ImageReader implements RowCursor.Source {
                     || sorted.get(to).extent.offset() - end > MAX_GAP_BYTES
                     || end - start > MAX_READ_BYTES) {
                 var near = sorted.subList(from, to);
-                reads.add(after(
-                        store.read(file.object(), start, (int) (end - start)), bytes -> decode(file, near, bytes)));
+                reads.add(store.read(file.object(), start, (int) (end - start))
+                        .andThen(bytes -> decode(file, near, bytes)));
                 from = to;
             }
         }

@@ -63,7 +63,7 @@ public final class SnapshotPart {
      *     and with the store's error if the read fails.
      */
     public static Promise<SnapshotPart> open(SnapshotStore store, SnapshotStore.Stored object) {
-        return Promises.after(readIndex(store, object), index -> part(store, index, object));
+        return readIndex(store, object).andThen(index -> part(store, index, object));
     }
 
     /**
@@ -164,7 +164,7 @@ public final class SnapshotPart {
 
     /** Continues with the bytes of a successful read, turning a {@link CodecException} into a failed outcome. */
     private static <T> Promise<T> thenParse(Promise<byte[]> read, Function<byte[], Promise<T>> next) {
-        return Promises.after(read, bytes -> {
+        return read.andThen(bytes -> {
             try {
                 return next.apply(bytes);
             } catch (CodecException e) {
