@@ -52,7 +52,7 @@ class ElasticClusterTest {
                             .singleElement()
                             .asString()
                             .contains(JobProblem.JOB_STATE_UNKNOWN.id());
-                    cluster.send("n0", new AddNode("n3"));
+                    cluster.send("n0", new AddNode("n3", Optional.empty()));
                 })
                 .then(cluster -> cluster.send(new JobControl.Rescale(4)))
                 .then(cluster -> files.append("in", "b"))
@@ -90,8 +90,8 @@ class ElasticClusterTest {
                 .then(cluster -> {
                     cluster.start("n3", job, List.of("n0", "n2"), Administration.JOIN);
                     cluster.start("n4", job, List.of("n2"), "--founders", "n0,n1,n2");
-                    cluster.send("n2", new AddNode("n3"));
-                    cluster.send("n2", new AddNode("n4"));
+                    cluster.send("n2", new AddNode("n3", Optional.empty()));
+                    cluster.send("n2", new AddNode("n4", Optional.empty()));
                 })
                 .then(cluster -> cluster.send("n3", new RemoveNode("n1")))
                 .then(cluster -> cluster.send("n3", new RemoveNode("n0")))
@@ -120,7 +120,7 @@ class ElasticClusterTest {
                 .then(cluster -> {})
                 .then(cluster -> {
                     assertThat(cluster.status("n3").quorum()).isFalse();
-                    cluster.send("n0", new AddNode("n3"));
+                    cluster.send("n0", new AddNode("n3", Optional.empty()));
                 })
                 .then(cluster -> assertThat(cluster.status("n3").alive()).containsExactly("n0", "n1", "n2", "n3"))
                 .play();
@@ -132,7 +132,7 @@ class ElasticClusterTest {
                 .withEmptyMachines()
                 .then(cluster -> List.of("n3", "n4").forEach(node -> {
                     cluster.start(node, job, NODES, Administration.JOIN);
-                    cluster.send("n0", new AddNode(node));
+                    cluster.send("n0", new AddNode(node, Optional.empty()));
                 }))
                 .then(cluster -> {
                     cluster.stop("n0");
@@ -260,7 +260,7 @@ class ElasticClusterTest {
                 .withEmptyMachines()
                 .then(cluster -> {
                     cluster.start("n3", job, NODES, Administration.JOIN);
-                    cluster.send("n0", new AddNode("n3"));
+                    cluster.send("n0", new AddNode("n3", Optional.empty()));
                 })
                 .then(cluster -> cluster.send("n0", new RemoveNode("n3")))
                 .then(cluster -> {

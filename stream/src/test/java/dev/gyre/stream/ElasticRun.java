@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -193,7 +194,7 @@ final class ElasticRun {
                 peers.add(node);
                 machines.install(node, current(new Installation(NumbersJob.LEAN, SETTINGS, peers, List.of())));
                 Machines.reboot(run, node);
-                change(new MembershipAdminMessage.AddNode(node), () -> {
+                change(new MembershipAdminMessage.AddNode(node, Optional.empty()), () -> {
                     members.add(node);
                     world.count("joins");
                     awaitWorker(node, done);

@@ -1,6 +1,5 @@
 package dev.gyre.stream.checkpoint;
 
-import java.util.function.Supplier;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
@@ -20,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 
 /**
@@ -57,20 +57,21 @@ final class FileTransfers {
      */
     Promise<StoredFile> upload(StoredFile file, Path local, BooleanSupplier isWanted) {
         var limit = file.size() > 2 * PIECE_BYTES ? largeUploads : transfers;
-        Supplier<Promise<Boolean>> link = () -> isWanted.getAsBoolean() ? store.putLink(file.object(), local) : unwanted();
-return limit.run(() -> link.get().andThen(isLinked -> {
-                    if (isLinked) {
-                        return Promises.ok(file);
-                    }
-                    var writing = store.write(file.object());
-                    var copied = eachPiece(
-                            file,
-                            (offset, length) -> isWanted.getAsBoolean()
-                                    ? onDisk(() -> read(local, offset, length)).andThen(writing::write)
-                                    : unwanted());
-                    copied.whenDone(outcome -> Outcomes.error(outcome).ifPresent(error -> writing.giveUp()));
-                    return copied.andThen(done -> writing.finish()).map(stored -> file);
-                }));
+        Supplier<Promise<Boolean>> link =
+                () -> isWanted.getAsBoolean() ? store.putLink(file.object(), local) : unwanted();
+        return limit.run(() -> link.get().andThen(isLinked -> {
+            if (isLinked) {
+                return Promises.ok(file);
+            }
+            var writing = store.write(file.object());
+            var copied = eachPiece(
+                    file,
+                    (offset, length) -> isWanted.getAsBoolean()
+                            ? onDisk(() -> read(local, offset, length)).andThen(writing::write)
+                            : unwanted());
+            copied.whenDone(outcome -> Outcomes.error(outcome).ifPresent(error -> writing.giveUp()));
+            return copied.andThen(done -> writing.finish()).map(stored -> file);
+        }));
     }
 
     static <T> Promise<T> unwanted() {

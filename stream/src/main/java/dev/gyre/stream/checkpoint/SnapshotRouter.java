@@ -304,25 +304,6 @@ public final class SnapshotRouter implements SnapshotStore {
                 : stores.at(location);
     }
 
-    /** Reads an object of the snapshot from which the job would recover, or of one that a query has not finished with. */
-    private Promise<byte[]> reading(String object, Function<SnapshotStore, Promise<byte[]>> read) {
-        var location = state.savepoint()
-                .map(savepoint -> savepoint.folder())
-                .orElseGet(() -> LocationFact.of(state.snapshotProgram()));
-        var recorded = stores.at(location);
-        var bytes = recorded.equals(stores.configured())
-                ? read.apply(recorded)
-                : readers.computeIfAbsent(location, first -> new FallbackReader(recorded, stores.configured()))
-                        .read(read);
-        bytes.whenDone(outcome -> Outcomes.error(outcome)
-                .filter(error -> state.lastCommitted()
-                        .map(last -> last.objects().contains(object))
-                        .orElse(true))
-                .ifPresentOrElse(
-                        error -> readFailures.putLast(object, error.text()), () -> readFailures.remove(object)));
-        return bytes;
-    }
-
     @Override
     public Promise<Stored> put(String name, List<ByteBuffer> content) {
         return writes.track(stores.configured().put(name, content));
@@ -348,9 +329,25 @@ public final class SnapshotRouter implements SnapshotStore {
         return running().find(name);
     }
 
+    /** Reads an object of the snapshot from which the job would recover, or of one that a query has not finished with. */
     @Override
-    public Promise<byte[]> read(String name, long offset, int length) {
-        return reading(name, store -> store.read(name, offset, length));
+    public Promise<byte[]> read(String object, long offset, int length) {
+        Function<SnapshotStore, Promise<byte[]>> read = store -> store.read(object, offset, length);
+        var location = state.savepoint()
+                .map(savepoint -> savepoint.folder())
+                .orElseGet(() -> LocationFact.of(state.snapshotProgram()));
+        var recorded = stores.at(location);
+        var bytes = recorded.equals(stores.configured())
+                ? read.apply(recorded)
+                : readers.computeIfAbsent(location, first -> new FallbackReader(recorded, stores.configured()))
+                        .read(read);
+        bytes.whenDone(outcome -> Outcomes.error(outcome)
+                .filter(error -> state.lastCommitted()
+                        .map(last -> last.objects().contains(object))
+                        .orElse(true))
+                .ifPresentOrElse(
+                        error -> readFailures.putLast(object, error.text()), () -> readFailures.remove(object)));
+        return bytes;
     }
 
     /** Asks the store that the job writes to. The end of an object is no failure to read it. */

@@ -37,7 +37,7 @@ public final class UnreadableSnapshot extends IllegalStateException {
         return error.code().equals(ErrorCode.KEY_DOES_NOT_EXIST);
     }
 
-    static boolean isLoss(RpcError error) {
+    public static boolean isLoss(RpcError error) {
         return Stream.of(SnapshotStore.DAMAGED, ErrorCode.KEY_DOES_NOT_EXIST, ErrorCode.PRECONDITION_FAILED)
                 .anyMatch(error.code()::equals);
     }

@@ -309,10 +309,6 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         readers.report(damage);
     }
 
-    private String nameOf(int worker) {
-        return jobLog.name(worker);
-    }
-
     ControlState state() {
         return state;
     }
@@ -537,7 +533,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         var known = isCurrent || supervisor.hasBegun() ? state : new ControlState(state.groups());
         var phase = !isCurrent && known.phase() == JobPhase.RUNNING ? JobPhase.STARTING : known.phase();
         var alive = known.alive().stream()
-                .filter(worker -> isCurrent || raft.liveMembers().contains(nameOf(worker)))
+                .filter(worker -> isCurrent || raft.liveMembers().contains(jobLog.name(worker)))
                 .toList();
         var operation = known.operation().filter(any -> isCurrent);
         var findings = findings();
@@ -554,8 +550,8 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 findings.stream().map(Problem::text).toList(),
                 sources(),
                 known.desiredWorkers().filter(desired -> isCurrent),
-                known.workers().stream().map(this::nameOf).toList(),
-                alive.stream().map(this::nameOf).toList(),
+                known.workers().stream().map(jobLog::name).toList(),
+                alive.stream().map(jobLog::name).toList(),
                 leader(),
                 isCurrent,
                 operation.orElse(null) instanceof Operation.Rescaling,

@@ -27,12 +27,7 @@ public sealed interface MembershipAdminMessage {
      * @param address its {@code host:port}; not needed if it has connected to the node that gets this request
      */
     @Requires(Role.ADMIN)
-    record AddNode(String node, Optional<String> address) implements MembershipAdminMessage {
-        /** Creates a request without an address. */
-        public AddNode(String node) {
-            this(node, Optional.empty());
-        }
-    }
+    record AddNode(String node, Optional<String> address) implements MembershipAdminMessage {}
 
     /** Removes a node from the job's groups and adds it again as a new member, which voids its earlier votes and acknowledgements. */
     @Requires(Role.ADMIN)

@@ -17,6 +17,7 @@ import dev.gyre.stream.checkpoint.Progress;
 import dev.gyre.stream.checkpoint.SavepointOutput;
 import dev.gyre.stream.checkpoint.SnapshotReaders;
 import dev.gyre.stream.checkpoint.SnapshotRouter;
+import dev.gyre.stream.checkpoint.UnreadableSnapshot;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlState;
@@ -317,9 +318,9 @@ final class SavepointWriter {
 
         /** Reports the objects of a read that finds them corrupt, missing or too short. */
         private <T> Promise<T> watched(Promise<T> read, Supplier<List<String>> objects) {
-            var codes = List.of(SnapshotStore.DAMAGED, ErrorCode.KEY_DOES_NOT_EXIST, ErrorCode.PRECONDITION_FAILED);
+
             read.whenDone(outcome -> Outcomes.error(outcome)
-                    .filter(error -> codes.contains(error.code()))
+                    .filter(UnreadableSnapshot::isLoss)
                     .ifPresent(error -> readers.report(
                             new DamagedObjects.Damage(inUse.orElseThrow(), objects.get(), error.text()))));
             return read;

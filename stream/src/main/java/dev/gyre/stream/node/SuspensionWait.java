@@ -85,7 +85,8 @@ final class SuspensionWait {
                 return switch (progress) {
                     case PENDING -> askLater(worker, pause);
                     case ENDED ->
-                        result(failure.map(why -> OperatorProblem.SINK_COMMIT_FAILED.problem(NOT_COMMITTED + why)));
+                        Promises.ok(
+                                failure.map(why -> OperatorProblem.SINK_COMMIT_FAILED.problem(NOT_COMMITTED + why)));
                     case UNKNOWN -> unknownAt(name);
                 };
             }
@@ -96,7 +97,7 @@ final class SuspensionWait {
 
     private Promise<Optional<Problem>> askLater(int worker, Duration pause) {
         if (node.nowNanos() - begunNanos >= TIMEOUT.toNanos()) {
-            return result(Optional.of(OperatorProblem.SINK_COMMIT_PENDING.problem(
+            return Promises.ok(Optional.of(OperatorProblem.SINK_COMMIT_PENDING.problem(
                     NOT_COMMITTED + "the sinks are still trying; see the job's status at " + nodes.get(worker))));
         }
         var later = new Promise<Optional<Problem>>();
@@ -106,11 +107,8 @@ final class SuspensionWait {
     }
 
     private static Promise<Optional<Problem>> unknownAt(String name) {
-        return result(Optional.of(JobProblem.LAST_OUTPUT_UNCONFIRMED.problem("the job is suspended, but the worker at "
-                + name + " has ended, and cannot confirm its last output. Resume the job to commit that output")));
-    }
-
-    private static Promise<Optional<Problem>> result(Optional<Problem> problem) {
-        return Promises.ok(problem);
+        return Promises.ok(
+                Optional.of(JobProblem.LAST_OUTPUT_UNCONFIRMED.problem("the job is suspended, but the worker at " + name
+                        + " has ended, and cannot confirm its last output. Resume the job to commit that output")));
     }
 }

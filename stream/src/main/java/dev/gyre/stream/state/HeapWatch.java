@@ -30,7 +30,7 @@ public final class HeapWatch {
 
     private static final double MEGABYTE = 1 << 20;
 
-    private static final String ADVICE_ON_HEAP =
+    static final String ADVICE_ON_HEAP =
             "Keyed state moves to disk if its directory can be written, but its index, broadcast state and"
                     + " unanswered lookups stay on the heap, and so do snapshots unless they go to a folder or a bucket: raise"
                     + " -Xmx, spread the job over more processes, let state expire with ttlMap, timers or windows, or keep"
@@ -57,7 +57,7 @@ public final class HeapWatch {
 
     /** Creates a guard for the heap of this process. */
     public HeapWatch(Types types, boolean isStateOnDisk) {
-        this(types, HeapGauge.PROCESS, Runtime.getRuntime().maxMemory(), isStateOnDisk);
+        this(types, isStateOnDisk ? ADVICE_ON_DISK : ADVICE_ON_HEAP);
     }
 
     /** Creates a guard for the heap of another engine's process, whose failures end with {@code advice}. */
@@ -65,11 +65,7 @@ public final class HeapWatch {
         this(types, HeapGauge.PROCESS, Runtime.getRuntime().maxMemory(), advice);
     }
 
-    HeapWatch(Types types, HeapGauge gauge, long heapBytes, boolean isStateOnDisk) {
-        this(types, gauge, heapBytes, isStateOnDisk ? ADVICE_ON_DISK : ADVICE_ON_HEAP);
-    }
-
-    private HeapWatch(Types types, HeapGauge gauge, long heapBytes, String advice) {
+    HeapWatch(Types types, HeapGauge gauge, long heapBytes, String advice) {
         this.advice = advice;
         this.types = types;
         this.gauge = gauge;

@@ -71,7 +71,7 @@ class ObjectStoreStateMachineTest {
         shuffled.forEach(chunk -> apply(6, chunk).orThrow());
         assertThat(table.names()).isEmpty();
         assertThat(apply(9, seal(5, chunks))).isEqualTo(new Outcome.Ok<>(950L));
-        assertThat(table.get("a").orThrow()).isEqualTo(random(950));
+        assertThat(table.read("a", 0, 950).orThrow()).isEqualTo(random(950));
         assertThat(table.read("a", 199, 302).orThrow()).isEqualTo(Arrays.copyOfRange(random(950), 199, 501));
     }
 
@@ -97,7 +97,7 @@ class ObjectStoreStateMachineTest {
         var chunks = chunks(5, random(100));
         apply(10, chunks.getFirst()).orThrow();
         assertThat(error(apply(11, seal(5, chunks))).code()).isEqualTo(ErrorCode.KEY_ALREADY_EXISTS);
-        assertThat(table.get("a").orThrow()).isEqualTo(random(200));
+        assertThat(table.read("a", 0, 200).orThrow()).isEqualTo(random(200));
         assertThat(error(apply(12, new SnapshotStoreLogEntry.Begin(1, "a", 1, CHUNK, BOUND)))
                         .code())
                 .isEqualTo(ErrorCode.KEY_ALREADY_EXISTS);
@@ -131,8 +131,8 @@ class ObjectStoreStateMachineTest {
     void whatFitsAnEntryIsThereAtOnce() {
         assertThat(apply(5, whole(-9, 0, "a", 90, BOUND))).isEqualTo(new Outcome.Ok<>(90L));
         assertThat(apply(6, whole(-8, 0, "empty", 0, BOUND))).isEqualTo(new Outcome.Ok<>(0L));
-        assertThat(table.get("a").orThrow()).isEqualTo(random(90));
-        assertThat(table.get("empty").orThrow()).isEmpty();
+        assertThat(table.read("a", 0, 90).orThrow()).isEqualTo(random(90));
+        assertThat(table.read("empty", 0, 0).orThrow()).isEmpty();
         assertThat(table.counted()).isEqualTo(90 + 64 + 2 * 256);
         assertThat(table.open()).isEmpty();
         assertThat(error(apply(7, whole(-7, 0, "a", 10, BOUND))).code()).isEqualTo(ErrorCode.KEY_ALREADY_EXISTS);
@@ -183,11 +183,11 @@ class ObjectStoreStateMachineTest {
         Images.restore(image, other);
         assertThat(Images.encode(other)).isEqualTo(image);
         assertThat(other.counted()).isEqualTo(table.counted());
-        assertThat(other.get("a").orThrow()).isEqualTo(random(950));
+        assertThat(other.read("a", 0, 950).orThrow()).isEqualTo(random(950));
         other.apply(22, chunks.get(0)).orThrow();
         other.apply(23, chunks.get(2)).orThrow();
         other.apply(24, seal(20, chunks)).orThrow();
-        assertThat(other.get("b").orThrow()).isEqualTo(random(300));
+        assertThat(other.read("b", 0, 300).orThrow()).isEqualTo(random(300));
         for (int cut = 0; cut < image.length; cut++) {
             var shorter = Arrays.copyOf(image, cut);
             assertThatThrownBy(() -> Images.restore(shorter, other)).isInstanceOf(IllegalArgumentException.class);
@@ -201,7 +201,7 @@ class ObjectStoreStateMachineTest {
         var piece = table.sealed().iterator().next().chunks().get(3);
         assertThat(piece).isNotNull();
         piece.array()[piece.from() + 40] ^= 4;
-        var damage = error(table.get("a"));
+        var damage = error(table.read("a", 0, 950));
         assertThat(damage.code()).isEqualTo(SnapshotStore.DAMAGED);
         assertThat(damage.text()).containsPattern("\\b300\\b");
         assertThat(table.read("a", 0, 300).orThrow()).hasSize(300);

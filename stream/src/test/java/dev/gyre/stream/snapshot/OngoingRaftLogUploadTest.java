@@ -59,7 +59,7 @@ class OngoingRaftLogUploadTest {
     void whatFitsAnEntryIsOne() {
         put(100).orThrow();
         assertThat(kinds()).containsExactly("Whole");
-        assertThat(table.get("a").orThrow()).isEqualTo(random(100));
+        assertThat(table.read("a", 0, 100).orThrow()).isEqualTo(random(100));
     }
 
     @Test
@@ -67,7 +67,7 @@ class OngoingRaftLogUploadTest {
         propose(ticket -> new SnapshotStoreLogEntry.Drop(ticket, -7, "b"));
         assertThat(put(100)).isEqualTo(new Outcome.Ok<>(new SnapshotStore.Stored("a", 100)));
         assertThat(kinds()).containsExactly("Drop", "Whole", "Begin", "Chunk", "Seal");
-        assertThat(table.get("a").orThrow()).isEqualTo(random(100));
+        assertThat(table.read("a", 0, 100).orThrow()).isEqualTo(random(100));
         assertThat(abandoned).isEmpty();
     }
 

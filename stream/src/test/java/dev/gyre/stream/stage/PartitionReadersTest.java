@@ -70,7 +70,7 @@ class PartitionReadersTest {
                 Job.named("names", flow -> flow.source("names", new Names()).discard())
                         .plan(),
                 chain);
-        var made = new PartitionReaders("names", new Names(), output, name -> {}, chain, times);
+        var made = new PartitionReaders("names", new Names(), output, name -> {}, chain, times, chain::isPaused);
         made.open("a", Optional.empty());
         made.open("b", Optional.empty());
         return made;

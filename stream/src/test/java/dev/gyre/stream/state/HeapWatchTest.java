@@ -56,7 +56,7 @@ class HeapWatchTest {
     private final HeapGauge gauge = new HeapGauge(heap);
 
     private HeapWatch watch() {
-        return new HeapWatch(Types.builtIn(), gauge, 64 * MEGABYTE, false);
+        return new HeapWatch(Types.builtIn(), gauge, 64 * MEGABYTE, HeapWatch.ADVICE_ON_HEAP);
     }
 
     private long examine(double used, long nowMillis, long collections, long collectingMillis) {

@@ -77,7 +77,7 @@ class LookupHandOverTest {
                 while (!inbox.isEmpty()) {
                     inbox.remove().run();
                 }
-            } while (worker.step(0) || !inbox.isEmpty());
+            } while (worker.step(0, () -> 0) || !inbox.isEmpty());
         }
 
         @Override

@@ -171,9 +171,9 @@ class TurnTest {
 
     /** Runs one turn of the first worker, and {@code ofTheOther} turns of the second. */
     private void turns(int ofTheOther) {
-        workers.get(0).step(0);
+        workers.get(0).step(0, () -> 0);
         for (int i = 0; i < ofTheOther; i++) {
-            workers.get(1).step(0);
+            workers.get(1).step(0, () -> 0);
         }
     }
 
@@ -219,19 +219,20 @@ class TurnTest {
         begin(1);
         isDry = true;
         var worker = workers.get(0);
-        worker.step(0);
+        worker.step(0, () -> 0);
         for (long millis = 2; millis < 10; millis++) {
-            assertThat(worker.step(millis * 1_000_000)).isFalse();
+            long now = millis * 1_000_000;
+            assertThat(worker.step(now, () -> now)).isFalse();
         }
         isDry = false;
-        assertThat(worker.step(20_000_000)).isTrue();
+        assertThat(worker.step(20_000_000, () -> 20_000_000)).isTrue();
     }
 
     @Test
     void whoHasMoreToReadGoesOnThoughNobodyIsSentAnything() {
         begin(Long.MAX_VALUE);
         for (int i = 0; i < 20; i++) {
-            assertThat(workers.get(0).step(0)).isTrue();
+            assertThat(workers.get(0).step(0, () -> 0)).isTrue();
         }
         assertThat(read(0)).isGreaterThanOrEqualTo(20L * Batch.CAPACITY);
     }
@@ -246,14 +247,14 @@ class TurnTest {
             turns(1);
         }
         for (int i = 0; i < ahead; i++) {
-            workers.get(1).step(0); // in which round of its turn the first takes the barrier
+            workers.get(1).step(0, () -> 0); // in which round of its turn the first takes the barrier
         }
         workers.values().forEach(worker -> worker.snapshot(1, SnapshotKind.REGULAR));
         for (int i = 0; i < 20; i++) {
-            workers.get(1).step(0); // there are records behind its barrier when the other looks
+            workers.get(1).step(0, () -> 0); // there are records behind its barrier when the other looks
         }
         while (!atBarrier.containsKey(0)) {
-            workers.get(0).step(0);
+            workers.get(0).step(0, () -> 0);
         }
         assertThat(written).isEqualTo(atBarrier.get(0));
         turns(1);
