@@ -73,6 +73,7 @@
                 <include>dev/gyre/stream/seeded/**</include>
                 <include>dev/gyre/stream/checkpoint/Bucket*</include>
                 <include>dev/gyre/stream/snapshot/MemoryBuckets.java</include>
+                <include>dev/gyre/stream/window/WindowSettings.java</include>
               </testIncludes>
               <testExcludes>
                 <exclude>dev/gyre/stream/**/*Test.java</exclude>
