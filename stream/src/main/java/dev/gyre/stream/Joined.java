@@ -18,11 +18,13 @@ import dev.gyre.stream.table.OuterWindowJoin;
 import dev.gyre.stream.table.Pair;
 import dev.gyre.stream.table.UnboundedJoin;
 import dev.gyre.stream.window.EventTimeOperator;
+import dev.gyre.stream.window.EventTimeOperator.Readers;
 import dev.gyre.stream.window.IntervalBounds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -369,22 +371,21 @@ public final class Joined<K, T, U> {
                 String name, Bounded bounded, BiFunction<? super T, ? super U, ? extends R> function) {
             var left = joined.left;
             var graph = left.graph();
-            boolean keepsLate = lateLeft.isPresent() || lateRight.isPresent();
             BiFunction<?, ?, ?> guarded = errors.wrap(function, GuardedFunctions::join);
             var leftInput = left.withEventTime(name);
             var rightInput = joined.right.withEventTime(name);
-            var settings = new EventTimeOperator.Settings(name, 0, keepsLate)
-                    .withLatePolicies(
-                            TimeOperators.latePolicy(graph, leftInput, lateLeft.isPresent()),
-                            TimeOperators.latePolicy(graph, rightInput, lateRight.isPresent()));
-            if (lateLeft.isPresent() != lateRight.isPresent()) {
-                settings = settings.divertingOnly(lateLeft.isPresent() ? 0 : 1);
-            }
+            var policies = List.of(
+                    TimeOperators.latePolicy(graph, leftInput, lateLeft.isPresent()),
+                    TimeOperators.latePolicy(graph, rightInput, lateRight.isPresent()));
+            var diverted = new TreeSet<Integer>();
+            lateLeft.ifPresent(handler -> diverted.add(0));
+            lateRight.ifPresent(handler -> diverted.add(1));
+            var settings = new EventTimeOperator.Settings(name, 0, diverted, policies, false, () -> Readers.NO_WINDOWS);
             var factory = bounded.operators.apply(settings, guarded);
             var pairs = graph.join(name, factory, leftInput, rightInput);
             graph.declare(name, bounded.declaration);
             var vertex = errors.guardJoin(graph, name, pairs);
-            if (!keepsLate) {
+            if (diverted.isEmpty()) {
                 return left.derive(vertex);
             }
             lateLeft.ifPresent(handler -> handler.accept(left.derive(TimeOperators.tooLate(graph, vertex, 0))));

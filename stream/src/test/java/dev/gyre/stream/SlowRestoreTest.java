@@ -13,11 +13,13 @@ import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.ControlSettings;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.io.Sinks;
+import dev.gyre.stream.node.Deployment;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
+import dev.gyre.stream.transport.TransportMode;
 import dev.gyre.testsupport.EveryCommit;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -95,7 +97,11 @@ class SlowRestoreTest {
                             public void stopped(boolean isComplete) {
                                 completions++;
                             }
-                        }));
+                        },
+                        new TransportMode.Direct(),
+                        JobNodeSettings.PORTION_BYTES,
+                        Deployment.CLUSTER,
+                        JobNodeSettings.RESTARTS));
         Simulation.of(JobMessage.class, factory)
                 .nodes(2)
                 .latency(Latency.constant(Duration.ofMillis(1)))

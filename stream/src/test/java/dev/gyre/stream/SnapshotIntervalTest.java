@@ -11,11 +11,13 @@ import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.ControlSettings;
+import dev.gyre.stream.node.Deployment;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
+import dev.gyre.stream.transport.TransportMode;
 import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -95,7 +97,11 @@ class SnapshotIntervalTest {
                         1,
                         SnapshotStores.of(snapshots.store(Runnable::run)),
                         () -> {},
-                        new Counting()));
+                        new Counting(),
+                        new TransportMode.Direct(),
+                        JobNodeSettings.PORTION_BYTES,
+                        Deployment.CLUSTER,
+                        JobNodeSettings.RESTARTS));
         Simulation.of(JobMessage.class, factory)
                 .nodes(2)
                 .latency(Latency.constant(Duration.ofMillis(1)))

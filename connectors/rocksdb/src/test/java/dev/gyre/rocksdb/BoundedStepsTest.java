@@ -7,6 +7,7 @@ import dev.gyre.stream.Job;
 import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.StateStorage;
+import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.checkpoint.SavepointLocation;
@@ -29,6 +30,7 @@ import dev.gyre.stream.transport.Frame;
 import dev.gyre.stream.transport.JobFrameCodec;
 import dev.gyre.stream.worker.RescaleInstruction;
 import dev.gyre.stream.worker.Worker;
+import dev.gyre.stream.worker.WorkerHost;
 import dev.gyre.stream.worker.WorkerOutput;
 import dev.gyre.stream.worker.WorkerSetup;
 import dev.gyre.testsupport.Slow;
@@ -113,12 +115,21 @@ class BoundedStepsTest {
             var plan = isOnDisk
                     ? job.plan().withBackend(disks.worker(1 << 20, job.types()).backend())
                     : job.plan();
-            var snapshots = new SnapshotSettings(job.types(), String::valueOf, 1 << 16, false);
+            var snapshots = new SnapshotSettings(job.types(), String::valueOf, 1 << 16, false, Optional::empty);
             codec = new JobFrameCodec(job.plan(), job.types());
             worker = new Worker(
                     plan,
-                    new WorkerSetup(id, 1, assignment, Optional.empty(), new RestoredState(job.types()), snapshots),
-                    this);
+                    new WorkerSetup(
+                            id,
+                            1,
+                            assignment,
+                            Optional.empty(),
+                            new RestoredState(job.types()),
+                            snapshots,
+                            SinkEnvironment.UNKNOWN,
+                            Optional.empty()),
+                    this,
+                    new WorkerHost(() -> 0, () -> () -> {}));
         }
 
         /** Takes one frame and one step, and returns whether anything has happened. */
@@ -128,7 +139,7 @@ class BoundedStepsTest {
                 worker.receive(other.id, codec.decode(ByteBuffer.wrap(frame)));
             }
             now += 10_000_000;
-            return worker.step(now) || frame != null || !sent.isEmpty();
+            return worker.step(now, () -> now) || frame != null || !sent.isEmpty();
         }
 
         @Override

@@ -3,6 +3,7 @@ package dev.gyre.stream.checkpoint;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.log.SafeLogger;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.async.TaskLimit;
 import dev.gyre.stream.control.ClusterIdentity;
@@ -173,9 +174,8 @@ public final class FileCatalogue {
     /** Deletes the files that only aborted snapshots refer to, as far as those are ruled out, and returns their names. */
     Promise<List<String>> deleteAborted(Map<String, Span> spans) {
         var store = running.get();
-        return Promises.after(
-                ruledOut(store),
-                isRuledOut -> delete(
+        return ruledOut(store)
+                .andThen(isRuledOut -> delete(
                         store,
                         spans.entrySet().stream()
                                 .filter(file -> isRuledOut.test(file.getValue()))
@@ -186,7 +186,7 @@ public final class FileCatalogue {
     private Promise<Predicate<Span>> ruledOut(SnapshotStore store) {
         var bucket = BucketSnapshots.remote(store).orElse(null);
         if (bucket == null) {
-            return Promise.of(new Outcome.Ok<>(span -> true));
+            return Promises.ok(span -> true);
         }
         var cluster = state.cluster().orElseThrow().id();
         return bucket.request(
@@ -228,7 +228,7 @@ public final class FileCatalogue {
                     .distinct()
                     .map(this::addFiles)
                     .toList();
-            return Promises.after(Promises.all(reads), read -> {
+            return Promises.all(reads).andThen(read -> {
                 var released = files.retain(needed);
                 return lists
                         ? sweepAll()
@@ -249,7 +249,7 @@ public final class FileCatalogue {
                                             .filter(this::isStillInLast)
                                             .toList(),
                                     error.text());
-                            return Promise.of(new Outcome.Ok<>(false));
+                            return Promises.ok(false);
                         }
                         return Promise.of(outcome.map(needed::addAll));
                     });
@@ -258,9 +258,8 @@ public final class FileCatalogue {
         private Promise<Integer> sweepAll() {
             boolean hasAborted =
                     firstUndecided > last.map(CommittedSnapshot::snapshot).orElse(0L) + 1;
-            Promise<Predicate<Span>> aborted =
-                    hasAborted ? ruledOut(store) : Promise.of(new Outcome.Ok<>(span -> false));
-            return Promises.after(aborted, isRuledOut -> listAndDelete(name -> isObsolete(name, isRuledOut)))
+            Promise<Predicate<Span>> aborted = hasAborted ? ruledOut(store) : Promises.ok(span -> false);
+            return aborted.andThen(isRuledOut -> listAndDelete(name -> isObsolete(name, isRuledOut)))
                     .map(listed -> {
                         reportMissing(listed);
                         schedule.listed(listed.size(), isRunning);
@@ -276,8 +275,7 @@ public final class FileCatalogue {
             };
             var deleted = store instanceof BucketSnapshots bucket && mayHaveUploads
                     ? bucket.sweep(visit)
-                    : Promises.after(
-                            store.list(), names -> delete(store, names.stream().filter(visit)));
+                    : store.list().andThen(names -> delete(store, names.stream().filter(visit)));
             mayHaveUploads = false;
             return deleted.map(names -> listed);
         }

@@ -1,11 +1,11 @@
 package dev.gyre.stream.checkpoint;
 
-import static dev.gyre.stream.async.Promises.after;
-
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.stream.async.Outcomes;
+import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.async.TaskLimit;
 import dev.gyre.stream.rows.DatabaseImage.StoredFile;
 import dev.gyre.stream.snapshot.Background;
@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 
 /**
@@ -56,20 +57,21 @@ final class FileTransfers {
      */
     Promise<StoredFile> upload(StoredFile file, Path local, BooleanSupplier isWanted) {
         var limit = file.size() > 2 * PIECE_BYTES ? largeUploads : transfers;
-        return limit.run(() ->
-                after(isWanted.getAsBoolean() ? store.putLink(file.object(), local) : unwanted(), isLinked -> {
-                    if (isLinked) {
-                        return Promise.of(new Outcome.Ok<>(file));
-                    }
-                    var writing = store.write(file.object());
-                    var copied = eachPiece(
-                            file,
-                            (offset, length) -> isWanted.getAsBoolean()
-                                    ? after(onDisk(() -> read(local, offset, length)), writing::write)
-                                    : unwanted());
-                    copied.whenDone(outcome -> Outcomes.error(outcome).ifPresent(error -> writing.giveUp()));
-                    return after(copied, done -> writing.finish()).map(stored -> file);
-                }));
+        Supplier<Promise<Boolean>> link =
+                () -> isWanted.getAsBoolean() ? store.putLink(file.object(), local) : unwanted();
+        return limit.run(() -> link.get().andThen(isLinked -> {
+            if (isLinked) {
+                return Promises.ok(file);
+            }
+            var writing = store.write(file.object());
+            var copied = eachPiece(
+                    file,
+                    (offset, length) -> isWanted.getAsBoolean()
+                            ? onDisk(() -> read(local, offset, length)).andThen(writing::write)
+                            : unwanted());
+            copied.whenDone(outcome -> Outcomes.error(outcome).ifPresent(error -> writing.giveUp()));
+            return copied.andThen(done -> writing.finish()).map(stored -> file);
+        }));
     }
 
     static <T> Promise<T> unwanted() {
@@ -87,8 +89,8 @@ final class FileTransfers {
             if (downloadFailure.isPresent()) {
                 return Promise.of(Outcome.of(downloadFailure.get()));
             }
-            var piece = after(
-                    store.read(file.object(), offset, length), bytes -> onDisk(() -> write(local, offset, bytes)));
+            var piece = store.read(file.object(), offset, length)
+                    .andThen(bytes -> onDisk(() -> write(local, offset, bytes)));
             piece.whenDone(outcome -> downloadFailure = downloadFailure.or(() -> Outcomes.error(outcome)));
             return piece;
         }));
@@ -127,10 +129,10 @@ final class FileTransfers {
 
     /** Runs a step for each piece of a file, one after the other, until one fails. */
     private static Promise<StoredFile> eachPiece(StoredFile file, BiFunction<Long, Integer, Promise<Integer>> step) {
-        Promise<Integer> last = Promise.of(new Outcome.Ok<>(0));
+        Promise<Integer> last = Promises.ok(0);
         for (long next = 0; next < file.size(); next += PIECE_BYTES) {
             long offset = next;
-            last = after(last, previous -> step.apply(offset, (int) Math.min(PIECE_BYTES, file.size() - offset)));
+            last = last.andThen(previous -> step.apply(offset, (int) Math.min(PIECE_BYTES, file.size() - offset)));
         }
         return last.map(done -> file);
     }

@@ -5,6 +5,7 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.snapshot.BucketSnapshots;
 import dev.gyre.stream.snapshot.ReplicatedSnapshots;
 import dev.gyre.stream.snapshot.SnapshotLocation;
@@ -78,18 +79,13 @@ final class OpenStores {
         }
 
         @Override
-        public Promise<byte[]> get(String name) {
-            return missing();
-        }
-
-        @Override
         public Promise<byte[]> read(String name, long offset, int length) {
             return missing();
         }
 
         @Override
         public Promise<Deleted> delete(String name) {
-            return Promise.of(new Outcome.Ok<>(new Deleted(name)));
+            return Promises.ok(new Deleted(name));
         }
 
         @Override

@@ -1,6 +1,5 @@
 package dev.gyre.stream.checkpoint;
 
-import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.rows.DatabaseImage;
@@ -24,7 +23,7 @@ final class PartFiles {
     Promise<List<String>> read(SnapshotStore store, SnapshotStore.Stored part, boolean refersToOthers) {
         var known = byPart.get(part.name());
         if (known != null) {
-            return Promise.of(new Outcome.Ok<>(known.objects));
+            return Promises.ok(known.objects);
         }
         return (refersToOthers ? findShared(store, part) : open(store, part)).map(files -> {
             byPart.put(part.name(), files);
@@ -33,14 +32,14 @@ final class PartFiles {
     }
 
     private Promise<Files> findShared(SnapshotStore store, SnapshotStore.Stored part) {
-        return Promises.after(SnapshotPart.readIndex(store, part), index -> {
+        return SnapshotPart.readIndex(store, part).andThen(index -> {
             var image = index.stream()
                     .filter(ref -> ref.section().equals(Section.DATABASE_IMAGE))
                     .findFirst();
             return byPart.values().stream()
                     .filter(files -> files.image.equals(image))
                     .findFirst()
-                    .map(files -> Promise.of(new Outcome.Ok<>(files)))
+                    .map(files -> Promises.ok(files))
                     .orElseGet(() -> open(store, part));
         });
     }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -157,24 +158,22 @@ final class RestoredKeyGroups {
 
     void openLater(List<KeyedStateOperator<?>> operators, Assignment assignment, int worker) {
         for (var operator : operators) {
-            var signature = signature(operator.name());
-            operator.rememberTypes(signature);
-            if (needsCheck(signature)) {
-                operator.expect(signature, types);
-                expecting.add(operator);
-            }
+            announceTypes(operator, operator::expect);
             loaders.add(new Loader(operator, assignment, worker));
         }
     }
 
     void expectHandedOver(List<KeyedStateOperator<?>> operators) {
-        for (var operator : operators) {
-            var signature = signature(operator.name());
-            operator.rememberTypes(signature);
-            if (needsCheck(signature)) {
-                operator.expectHandedOver(signature, types);
-                expecting.add(operator);
-            }
+        operators.forEach(operator -> announceTypes(operator, operator::expectHandedOver));
+    }
+
+    /** Passes its stored types to an operator, and to {@code expect} if the program has to be checked against them. */
+    private void announceTypes(KeyedStateOperator<?> operator, BiConsumer<StateTypeSignature, Types> expect) {
+        var signature = signature(operator.name());
+        operator.rememberTypes(signature);
+        if (needsCheck(signature)) {
+            expect.accept(signature, types);
+            expecting.add(operator);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.gyre.stream.checkpoint;
 
 import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.codec.BytesIn;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueReader;
@@ -223,16 +224,6 @@ public final class RestoredState {
     /** Marks the snapshot as written before this process ran the job, possibly by another version of the program. */
     public void markFromEarlierRun() {
         keyGroups.markFromEarlierRun();
-    }
-
-    /**
-     * Loads all key groups of {@code worker} into the operators.
-     *
-     * @throws PermanentFailure if some state is of another type than its operator's
-     */
-    public void open(List<KeyedStateOperator<?>> operators, Assignment assignment, int worker) {
-        openLater(operators, assignment, worker);
-        openSome(Long.MAX_VALUE);
     }
 
     /** Queues the key groups of {@code worker} to be loaded into the operators by {@link #openSome}. */

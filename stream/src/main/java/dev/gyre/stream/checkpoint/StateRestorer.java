@@ -4,7 +4,9 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.async.Promises;
+import dev.gyre.stream.async.TaskLimit;
 import dev.gyre.stream.codec.BytesIn;
 import dev.gyre.stream.codec.CodecException;
 import dev.gyre.stream.codec.Types;
@@ -27,6 +29,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The reader of a snapshot for one worker. It compares the manifest with the program, reads the sections that belong to no key from every part, and then
@@ -36,6 +39,9 @@ import java.util.function.Predicate;
 public final class StateRestorer {
     /** The files of a part are fetched if the worker needs one in this many of their bytes. Fewer are read from the store. */
     private static final int MAX_BYTES_PER_NEEDED = 8;
+
+    /** The most concurrent reads of one part, which may have tens of thousands of sections. It keeps a store with high latency busy. */
+    private static final int MAX_READS = 64;
 
     private final Plan plan;
     private final SnapshotStore store;
@@ -149,7 +155,7 @@ public final class StateRestorer {
     /** Opens the files of the parts that the worker needs much of, beginning with the one that it needs most of. */
     private Promise<Boolean> openDatabases(StoredSnapshot stored, Predicate<Section> needed) {
         if (databaseFiles.isEmpty()) {
-            return Promise.of(new Outcome.Ok<>(true));
+            return Promises.ok(true);
         }
         var files = databaseFiles.get();
         long allBytes = stored.parts().stream()
@@ -164,10 +170,8 @@ public final class StateRestorer {
         var last = files.expect(
                 wanted.stream().map(part -> part.image().orElseThrow()).toList());
         for (var part : wanted) {
-            last = Promises.after(
-                    last,
-                    previous -> files.restore(part.image().orElseThrow(), store, origin)
-                            .map(isOpen -> isOpen && opened.add(part)));
+            last = last.andThen(previous ->
+                    files.restore(part.image().orElseThrow(), store, origin).map(isOpen -> isOpen && opened.add(part)));
         }
         return last;
     }
@@ -198,10 +202,10 @@ public final class StateRestorer {
     private void readAll(
             StoredSnapshot stored, Predicate<Section> sections, Consumer<RuntimeException> onFailed, Runnable onDone) {
         var workers = started.assignment().workers();
-        var parts = new ArrayList<Promise<Boolean>>();
+        var parts = new ArrayList<Promise<List<Boolean>>>();
         for (var part : stored.parts()) {
             boolean isMine = workers.get(parts.size() % workers.size()) == workerId;
-            var reads = new BoundedReads();
+            var reads = new ArrayList<Supplier<Promise<Boolean>>>();
             for (var chain : IncrementalSnapshotIndex.chains(part.sections())) {
                 var section = chain.getFirst().section();
                 if (!sections.test(section)) {
@@ -215,16 +219,9 @@ public final class StateRestorer {
                     reads.add(() -> read(part, chain, isMine));
                 }
             }
-            parts.add(reads.run());
+            parts.add(new TaskLimit(MAX_READS).runAll(reads));
         }
-        Promise.all(parts).whenDone(all -> {
-            var errors = Outcomes.errors(all.orThrow());
-            if (errors.isEmpty()) {
-                onDone.run();
-            } else {
-                onFailed.accept(failure(errors.getFirst()));
-            }
-        });
+        Outcomes.whenDone(Promises.all(parts), all -> onDone.run(), error -> onFailed.accept(failure(error)));
     }
 
     /** Adds a group that is either read whole, attached to its rows in the worker's files, or read in portions. */
@@ -298,13 +295,13 @@ public final class StateRestorer {
                 return Promise.of(new Outcome.Failed<>(new RpcError(SnapshotStore.DAMAGED, e.toString())));
             }
             return chain.size() == 1 || hasDelta
-                    ? Promise.of(new Outcome.Ok<>(true))
+                    ? Promises.ok(true)
                     : read(part, chain.subList(1, chain.size()), isMine);
         });
     }
 
     private static Promise<byte[]> readWithDelta(SnapshotPart part, SectionRef base, SectionRef delta) {
-        return Promises.after(Promises.all(List.of(part.read(base), part.read(delta))), both -> {
+        return Promises.all(List.of(part.read(base), part.read(delta))).andThen(both -> {
             try {
                 return Promises.ok(new DeltaBase(both.getFirst()).apply(new BytesIn(both.getLast(), delta.object())));
             } catch (CodecException e) {

@@ -21,7 +21,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -143,11 +143,7 @@ public final class Types {
      *     class, or if two classes have the same simple name
      */
     public Types with(Class<?>... types) {
-        var registry = new TypeRegistryBuilder(byClass, byName, comparators);
-        for (var type : types) {
-            registry.add(type, null);
-        }
-        return registry.types();
+        return extended(registry -> Arrays.stream(types).forEach(type -> registry.add(type, null)));
     }
 
     /**
@@ -159,9 +155,7 @@ public final class Types {
      *     the class is already registered under another name
      */
     public Types with(String name, Class<?> type) {
-        var registry = new TypeRegistryBuilder(byClass, byName, comparators);
-        registry.add(type, name);
-        return registry.types();
+        return extended(registry -> registry.add(type, name));
     }
 
     /**
@@ -188,9 +182,7 @@ public final class Types {
      */
     @SuppressWarnings("unchecked") // the codec is only given values of this class
     public <T> Types with(String name, Class<T> type, Codec<T> codec) {
-        var registry = new TypeRegistryBuilder(byClass, byName, comparators);
-        registry.add(type, name, (Codec<Object>) codec);
-        return registry.types();
+        return extended(registry -> registry.add(type, name, (Codec<Object>) codec));
     }
 
     /**
@@ -205,8 +197,12 @@ public final class Types {
      * @throws IllegalArgumentException if the name is invalid or taken
      */
     public Types withComparator(String name, Comparator<?> comparator) {
+        return extended(registry -> registry.add(name, comparator));
+    }
+
+    private Types extended(Consumer<TypeRegistryBuilder> additions) {
         var registry = new TypeRegistryBuilder(byClass, byName, comparators);
-        registry.add(name, comparator);
+        additions.accept(registry);
         return registry.types();
     }
 
@@ -220,51 +216,6 @@ public final class Types {
         var shapes = new TreeMap<String, TypeShape>();
         byName.forEach((name, form) -> shapes.put(name, TypeShape.of(form, this)));
         return shapes;
-    }
-
-    /**
-     * Internal. Passes the values that {@code value} directly contains to {@code action}, except for nulls. Each has a
-     * label: the name of its component or field, {@code key} or {@code value} in a map or an entry, and otherwise
-     * {@code element}. A JSON tree and a value with a codec have no parts.
-     *
-     * @hidden
-     */
-    @Internal
-    public void forEachPart(Object value, BiConsumer<String, Object> action) {
-        BiConsumer<String, @Nullable Object> part = (label, content) -> {
-            if (content != null) {
-                action.accept(label, content);
-            }
-        };
-        var form = form(value.getClass());
-        switch (form == null ? RegisteredRecord.ofAny(value.getClass()).orElse(null) : form) {
-            case null -> forEachElement(value, part);
-            case RegisteredRecord record -> {
-                for (int i = 0; i < record.names().size(); i++) {
-                    part.accept(record.names().get(i), record.value(value, i));
-                }
-            }
-            case RegisteredBean bean -> {
-                for (int i = 0; i < bean.names().size(); i++) {
-                    part.accept(bean.names().get(i), bean.value(value, i));
-                }
-            }
-            default -> {}
-        }
-    }
-
-    private static void forEachElement(Object value, BiConsumer<String, @Nullable Object> part) {
-        switch (value) {
-            case Collection<?> elements -> elements.forEach(element -> part.accept("element", element));
-            case Object[] elements -> forEachElement(Arrays.asList(elements), part);
-            case Optional<?> optional -> part.accept("element", optional.orElse(null));
-            case Map<?, ?> map -> map.entrySet().forEach(entry -> forEachElement(entry, part));
-            case Map.Entry<?, ?> entry -> {
-                part.accept("key", entry.getKey());
-                part.accept("value", entry.getValue());
-            }
-            default -> {}
-        }
     }
 
     /** Returns the number of registered types, not counting the built-in ones. */

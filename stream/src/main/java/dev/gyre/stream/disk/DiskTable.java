@@ -134,16 +134,6 @@ final class DiskTable extends DiskRows<DiskTable.Entry> implements StateTable {
     }
 
     @Override
-    public boolean isEmpty() {
-        return size == 0;
-    }
-
-    @Override
-    public long entryCount() {
-        return size;
-    }
-
-    @Override
     public ValueFormat format() {
         return format;
     }

@@ -1,12 +1,10 @@
 package dev.gyre.stream.lookup;
 
-import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
-import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
-import dev.gyre.stream.checkpoint.Outcomes;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.query.QueryMessage;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +37,7 @@ public final class QueryService implements Service<QueryMessage, Void> {
             switch (message.payload()) {
                 case QueryMessage.JobQuery query ->
                     Outcomes.reply(network, message, job(query.job()).answer(query), ok -> network.reply(message, ok));
-                case QueryMessage.JobQueryOk reply ->
-                    throw new RpcError(
-                            ErrorCode.NOT_SUPPORTED, "this message is a reply, and cannot be sent as a request");
+                case QueryMessage.JobQueryOk reply -> throw Outcomes.notARequest();
             }
         }
     }

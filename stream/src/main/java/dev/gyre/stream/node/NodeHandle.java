@@ -83,7 +83,7 @@ public final class NodeHandle implements JobHandle {
 
     /** Requests the status once the job has stopped, or after a few seconds. */
     public CompletableFuture<Outcome<StatusRecord>> statusWhenStopped() {
-        return reads.submit(TIMEOUT, () -> Promises.after(job.awaitStop(), hasStopped -> currentStatus()));
+        return reads.submit(TIMEOUT, () -> job.awaitStop().andThen(hasStopped -> currentStatus()));
     }
 
     /** Requests the job's recent history, and what its workers have noticed. */
@@ -92,7 +92,7 @@ public final class NodeHandle implements JobHandle {
     }
 
     private <T> CompletableFuture<Outcome<T>> read(Supplier<T> value) {
-        return reads.submit(READ_TIMEOUT, () -> Promise.of(new Outcome.Ok<>(value.get())));
+        return reads.submit(READ_TIMEOUT, () -> Promises.ok(value.get()));
     }
 
     @Override
@@ -151,8 +151,7 @@ public final class NodeHandle implements JobHandle {
         var names = List.copyOf(nodes);
         return change(TIMEOUT, id -> switch (job.numbersOf(names)) {
             case Outcome.Ok<List<Integer>>(var workers) -> pursue(new Request.RescaleOnto(id, workers));
-            case Outcome.Failed<List<Integer>>(var error) ->
-                Promise.of(new Outcome.Ok<>(Answered.refused(id, error.problem())));
+            case Outcome.Failed<List<Integer>>(var error) -> Promises.ok(Answered.refused(id, error.problem()));
             case Outcome.Unknown<List<Integer>>(var error) -> Promise.of(new Outcome.Unknown<>(error));
         });
     }

@@ -8,15 +8,16 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.stream.async.Outcomes;
 import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.async.TaskLimit;
 import dev.gyre.stream.checkpoint.DamagedObjects;
 import dev.gyre.stream.checkpoint.FileChecksums;
-import dev.gyre.stream.checkpoint.Outcomes;
 import dev.gyre.stream.checkpoint.Progress;
 import dev.gyre.stream.checkpoint.SavepointOutput;
 import dev.gyre.stream.checkpoint.SnapshotReaders;
 import dev.gyre.stream.checkpoint.SnapshotRouter;
+import dev.gyre.stream.checkpoint.UnreadableSnapshot;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlState;
@@ -161,7 +162,7 @@ final class SavepointWriter {
     }
 
     private static Promise<Answered> refused(String id, Problem reason) {
-        return Promise.of(new Outcome.Ok<>(Answered.refused(id, reason)));
+        return Promises.ok(Answered.refused(id, reason));
     }
 
     private final class Copy {
@@ -242,7 +243,7 @@ final class SavepointWriter {
                 var stored = watched(part.readStored(section), () -> List.of(section.object()));
                 reads.add(
                         readsRows && part.isOutline(section)
-                                ? Promises.after(stored, outline -> verifyRows(part, section, outline))
+                                ? stored.andThen(outline -> verifyRows(part, section, outline))
                                 : stored.map(content -> true));
             }
             int next = from + reads.size();
@@ -274,7 +275,7 @@ final class SavepointWriter {
                     .toList();
             int groups = state.snapshotGroups().orElse(state.groups());
             after(
-                    Promises.after(all(copies), copied -> folder.complete(groups, snapshot)),
+                    all(copies).andThen(copied -> folder.complete(groups, snapshot)),
                     saved -> end(new Answered(
                             new Answer.Done(id, "snapshot " + saved.snapshot() + " is in " + folder.place()))));
         }
@@ -297,15 +298,15 @@ final class SavepointWriter {
             }
             int length = (int) Math.min(PIECE_BYTES, end - offset);
             boolean isLast = offset + length == end;
-            return Promises.after(
-                    watched(read(object, offset, length, isLast, checksum), () -> List.of(object)), piece -> {
+            return watched(read(object, offset, length, isLast, checksum), () -> List.of(object))
+                    .andThen(piece -> {
                         copiedBytes += length;
                         return folder.write(object, offset, piece, isLast);
                     });
         }
 
         private Promise<byte[]> read(String object, long offset, int length, boolean isLast, CRC32C checksum) {
-            return Promises.after(store.read(object, offset, length), piece -> {
+            return store.read(object, offset, length).andThen(piece -> {
                 checksum.update(piece);
                 return Promise.of(
                         isLast && !FileChecksums.allows(object, checksum.getValue())
@@ -317,9 +318,9 @@ final class SavepointWriter {
 
         /** Reports the objects of a read that finds them corrupt, missing or too short. */
         private <T> Promise<T> watched(Promise<T> read, Supplier<List<String>> objects) {
-            var codes = List.of(SnapshotStore.DAMAGED, ErrorCode.KEY_DOES_NOT_EXIST, ErrorCode.PRECONDITION_FAILED);
+
             read.whenDone(outcome -> Outcomes.error(outcome)
-                    .filter(error -> codes.contains(error.code()))
+                    .filter(UnreadableSnapshot::isLoss)
                     .ifPresent(error -> readers.report(
                             new DamagedObjects.Damage(inUse.orElseThrow(), objects.get(), error.text()))));
             return read;

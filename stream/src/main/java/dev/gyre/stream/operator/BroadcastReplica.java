@@ -11,6 +11,7 @@ import dev.gyre.stream.state.KeyMove;
 import dev.gyre.stream.state.ObservedTypes;
 import dev.gyre.stream.state.TypeCheck;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -211,10 +212,10 @@ public final class BroadcastReplica extends KeyedStateOperator<BroadcastReplica.
     }
 
     @Override
-    public Optional<Notice> notice() {
+    public List<Notice> notices() {
         return late == 0 || !latePolicy.isAccepted()
-                ? unexpectedLate.notice()
-                : Optional.of(new Notice(
+                ? unexpectedLate.notice().stream().toList()
+                : List.of(new Notice(
                         late,
                         OperatorProblem.LATE_BROADCAST_RECORDS.problem(
                                 "were late and missed records of their time, most recently one with timestamp "

@@ -6,7 +6,9 @@ import dev.gyre.stream.exchange.Batch;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Rescale;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -101,18 +103,15 @@ public final class ExchangeOutlet extends Terminal {
     private Peer[] routes(Assignment assignment) {
         var routes = new Peer[assignment.groups()];
         for (int group = 0; group < routes.length; group++) {
-            routes[group] = peer(assignment.owner(group));
+            int owner = assignment.owner(group);
+            routes[group] = peer(owner)
+                    .orElseThrow(() -> new InvariantViolation("edge " + edge + " does not lead to worker " + owner));
         }
         return routes;
     }
 
-    private Peer peer(int worker) {
-        for (var peer : peers) {
-            if (peer.worker == worker) {
-                return peer;
-            }
-        }
-        throw new InvariantViolation("edge " + edge + " does not lead to worker " + worker);
+    private Optional<Peer> peer(int worker) {
+        return Arrays.stream(peers).filter(peer -> peer.worker == worker).findFirst();
     }
 
     /** Returns whether this outlet leads to another stage of the same worker. */
@@ -339,7 +338,7 @@ public final class ExchangeOutlet extends Terminal {
         for (int worker : all) {
             transport.send(edge, worker, marker);
             if (rescale.to().workers().contains(worker)) {
-                next.add(peerOrNew(worker));
+                next.add(peer(worker).orElseGet(() -> new Peer(worker)));
             }
             if (!rescale.from().workers().contains(worker) && isEnded) {
                 transport.send(edge, worker, new Item.End());
@@ -347,14 +346,5 @@ public final class ExchangeOutlet extends Terminal {
         }
         peers = next.toArray(Peer[]::new);
         byGroup = routes(rescale.to());
-    }
-
-    private Peer peerOrNew(int worker) {
-        for (var peer : peers) {
-            if (peer.worker == worker) {
-                return peer;
-            }
-        }
-        return new Peer(worker);
     }
 }

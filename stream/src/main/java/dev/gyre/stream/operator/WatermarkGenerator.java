@@ -119,22 +119,7 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
             boolean advancesWhenIdle,
             FutureLimits future,
             TimeUnitCheck unit,
-            Stragglers stragglers) {
-        /** Creates settings that are not strict, with the default limits, for timestamps in nanoseconds. */
-        public Bounds(long outOfOrderness, long idleAfterNanos, long maxDrift, boolean keepsLate) {
-            this(
-                    outOfOrderness,
-                    idleAfterNanos,
-                    maxDrift,
-                    keepsLate,
-                    false,
-                    false,
-                    false,
-                    FutureLimits.DEFAULT,
-                    TimeUnitCheck.NANOS,
-                    new Stragglers());
-        }
-    }
+            Stragglers stragglers) {}
 
     /** The number of records that a notice is about, and the timestamp of the last one. */
     static final class Tally {
@@ -619,11 +604,11 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
     }
 
     @Override
-    public Optional<Notice> notice() {
+    public List<Notice> notices() {
         var slowest = slowest();
         return unitMistake.isEmpty() && slowest.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Notice(
+                ? List.of()
+                : List.of(new Notice(
                         0,
                         unitMistake.isPresent()
                                 ? OperatorProblem.TIMESTAMP_UNIT_SUSPECT.problem(unitMistake.get())

@@ -30,21 +30,6 @@ final class ListView extends StateView implements ListState<Object> {
     }
 
     @Override
-    public void clear() {
-        clearEntries();
-    }
-
-    @Override
-    public boolean isEmpty() {
-        return seek(null, true, true) == null;
-    }
-
-    @Override
-    public long size() {
-        return count();
-    }
-
-    @Override
     public Iterator<Object> iterator() {
         return new Walk<>(null, true, Map.Entry::getValue);
     }

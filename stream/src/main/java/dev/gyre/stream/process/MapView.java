@@ -34,21 +34,6 @@ final class MapView extends StateView implements MapState<Object, Object> {
     }
 
     @Override
-    public void clear() {
-        clearEntries();
-    }
-
-    @Override
-    public boolean isEmpty() {
-        return seek(null, true, true) == null;
-    }
-
-    @Override
-    public long size() {
-        return count();
-    }
-
-    @Override
     public Optional<Map.Entry<Object, Object>> first() {
         return Optional.ofNullable(seek(null, true, true));
     }

@@ -2,10 +2,10 @@ package dev.gyre.stream.snapshot;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Internal;
-import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Storage;
+import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.snapshot.FolderBucket.Kind;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -173,17 +173,11 @@ public final class BucketSnapshots implements SnapshotStore {
     }
 
     @Override
-    public Promise<byte[]> get(String name) {
-        Storage.checkName(name);
-        return request(own -> own.get(name).orElseThrow(() -> missing(name)).bytes());
-    }
-
-    @Override
     public Promise<byte[]> read(String name, long offset, int length) {
         Storage.checkName(name);
         StoreOutcomeFactory.checkPart(offset, length);
         if (length == 0) {
-            return Promise.of(StoreOutcomeFactory.ok(new byte[0])); // HTTP has no empty range
+            return Promises.ok(new byte[0]); // HTTP has no empty range
         }
         // In a folder, a merged read would copy its bytes again, and fail at a damaged block that nobody needs.
         var bytes = folder.isPresent() ? fetch(name, offset, length) : mergedReads.read(name, offset, length);
@@ -213,7 +207,7 @@ public final class BucketSnapshots implements SnapshotStore {
      */
     @Override
     public Promise<Deleted> deleteAborted(String name) {
-        return folder.isPresent() ? delete(name) : Promise.of(new Outcome.Ok<>(new Deleted(name)));
+        return folder.isPresent() ? delete(name) : Promises.ok(new Deleted(name));
     }
 
     @Override

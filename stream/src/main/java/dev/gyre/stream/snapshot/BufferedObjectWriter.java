@@ -1,7 +1,7 @@
 package dev.gyre.stream.snapshot;
 
-import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.stream.async.Promises;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +20,7 @@ final class BufferedObjectWriter implements SnapshotStore.Writing {
     @Override
     public Promise<Integer> write(ByteBuffer bytes) {
         content.add(bytes);
-        return Promise.of(new Outcome.Ok<>(bytes.remaining()));
+        return Promises.ok(bytes.remaining());
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.stream.async.Outcomes;
 import java.util.function.Function;
 
 /**
@@ -29,9 +30,9 @@ public final class FallbackReader {
         var first = preferred;
         var second = other;
         return read.apply(first)
-                .then(outcome -> StoreOutcomeFactory.error(outcome)
+                .then(outcome -> Outcomes.error(outcome)
                         .map(firstError -> read.apply(second).then(retried -> {
-                            var secondError = StoreOutcomeFactory.error(retried);
+                            var secondError = Outcomes.error(retried);
                             if (secondError.isEmpty()) {
                                 preferred = second;
                                 other = first;

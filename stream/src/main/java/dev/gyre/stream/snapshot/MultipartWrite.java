@@ -5,6 +5,8 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.log.SafeLogger;
+import dev.gyre.stream.async.Outcomes;
+import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.snapshot.SnapshotStore.Stored;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -57,7 +59,7 @@ final class MultipartWrite implements SnapshotStore.Writing {
                 uploadPart();
             }
         }
-        var accepted = Promise.of(StoreOutcomeFactory.ok(length));
+        var accepted = Promises.ok(length);
         return receipts.size() < MAX_PARTS_IN_FLIGHT
                 ? accepted
                 : receipts.get(receipts.size() - MAX_PARTS_IN_FLIGHT).then(uploaded -> accepted);
@@ -97,7 +99,7 @@ final class MultipartWrite implements SnapshotStore.Writing {
 
     private void note(Outcome<?> outcome) {
         if (failure == null) {
-            failure = StoreOutcomeFactory.error(outcome).orElse(null);
+            failure = Outcomes.error(outcome).orElse(null);
         }
     }
 

@@ -58,9 +58,9 @@ final class ObjectStoreStateMachine {
             case SnapshotStoreLogEntry.Whole whole -> store(whole);
             case SnapshotStoreLogEntry.Drop(var ticket, var put, var name) -> {
                 fence = put < 0 ? index : fence;
-                yield StoreOutcomeFactory.ok(drop(put, name) ? 1L : 0L);
+                yield new Outcome.Ok<>(drop(put, name) ? 1L : 0L);
             }
-            case SnapshotStoreLogEntry.Delete(var ticket, var name) -> StoreOutcomeFactory.ok(delete(name) ? 1L : 0L);
+            case SnapshotStoreLogEntry.Delete(var ticket, var name) -> new Outcome.Ok<>(delete(name) ? 1L : 0L);
         };
     }
 
@@ -97,7 +97,7 @@ final class ObjectStoreStateMachine {
             return full(object.name(), object.counted(), maxBytes);
         }
         enter(object);
-        return StoreOutcomeFactory.ok(object.size());
+        return new Outcome.Ok<>(object.size());
     }
 
     private Outcome<Long> full(String name, long more, long maxBytes) {
@@ -117,7 +117,7 @@ final class ObjectStoreStateMachine {
             return aborted(put);
         }
         return object.add(number, piece)
-                ? StoreOutcomeFactory.ok((long) number)
+                ? new Outcome.Ok<>((long) number)
                 : StoreOutcomeFactory.failed(
                         ErrorCode.PRECONDITION_FAILED,
                         "chunk " + number + " of " + piece.length() + " bytes does not belong to " + object.name());
@@ -145,7 +145,7 @@ final class ObjectStoreStateMachine {
             return Outcome.of(StoreOutcomeFactory.exists(object.name()));
         }
         publish(object);
-        return StoreOutcomeFactory.ok(object.size());
+        return new Outcome.Ok<>(object.size());
     }
 
     /** Makes a complete upload visible. */
@@ -185,27 +185,19 @@ final class ObjectStoreStateMachine {
 
     // ---- reading
 
-    Outcome<byte[]> get(String name) {
-        var object = sealed.get(name);
-        return object == null ? Outcome.of(StoreOutcomeFactory.missing(name)) : part(object, 0, (int) object.size());
-    }
-
     Outcome<byte[]> read(String name, long offset, int length) {
         var object = sealed.get(name);
         if (object == null) {
             return Outcome.of(StoreOutcomeFactory.missing(name));
         }
-        return offset > object.size() - length
-                ? StoreOutcomeFactory.tooShort(name, object.size(), offset, length)
-                : part(object, offset, length);
-    }
-
-    private static Outcome<byte[]> part(ChunkedSnapshotObject object, long offset, int length) {
+        if (offset > object.size() - length) {
+            return StoreOutcomeFactory.tooShort(name, object.size(), offset, length);
+        }
         var bytes = new byte[length];
         long damage = object.read(offset, bytes);
         return damage < 0
-                ? StoreOutcomeFactory.ok(bytes)
-                : Outcome.of(StoreOutcomeFactory.damaged(object.name(), damage, "checksum mismatch in a chunk"));
+                ? new Outcome.Ok<>(bytes)
+                : Outcome.of(StoreOutcomeFactory.damaged(name, damage, "checksum mismatch in a chunk"));
     }
 
     List<String> names() {

@@ -256,13 +256,6 @@ public final class ReplicatedSnapshots implements SnapshotStore {
     /** @hidden */
     @Override
     @Internal
-    public Promise<byte[]> get(String name) {
-        return reading(() -> table.get(name));
-    }
-
-    /** @hidden */
-    @Override
-    @Internal
     public Promise<byte[]> read(String name, long offset, int length) {
         StoreOutcomeFactory.checkPart(offset, length);
         return reading(() -> table.read(name, offset, length));
@@ -280,7 +273,7 @@ public final class ReplicatedSnapshots implements SnapshotStore {
     @Override
     @Internal
     public Promise<List<String>> list() {
-        return reading(() -> StoreOutcomeFactory.ok(table.names()));
+        return reading(() -> new Outcome.Ok<>(table.names()));
     }
 
     /**
@@ -306,16 +299,6 @@ public final class ReplicatedSnapshots implements SnapshotStore {
         host.groups
                 .delete(host.group)
                 .whenDone(deleted -> log.debug("deletion of the group {}: {}", host.group, deleted));
-    }
-
-    /**
-     * Returns the bytes that are charged against {@link Settings#maxBytes()} on this replica.
-     *
-     * @hidden
-     */
-    @Internal
-    public long size() {
-        return table.counted();
     }
 
     private <T> Promise<T> reading(Supplier<Outcome<T>> answer) {

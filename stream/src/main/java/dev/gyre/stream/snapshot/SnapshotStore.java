@@ -5,6 +5,7 @@ import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
+import dev.gyre.stream.async.Promises;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -79,21 +80,14 @@ public interface SnapshotStore {
      * @return a promise of the name; it fails with an explanation if the object is missing
      */
     default Promise<String> find(String name) {
-        return Promise.of(new Outcome.Ok<>(name));
+        return Promises.ok(name);
     }
-
-    /**
-     * Reads and verifies a whole object.
-     *
-     * @return a promise of the bytes. It fails with {@link #DAMAGED} if they are corrupt, and with
-     *     {@link ErrorCode#KEY_DOES_NOT_EXIST} if there is no such object.
-     */
-    Promise<byte[]> get(String name);
 
     /**
      * Reads and verifies {@code length} bytes of an object, starting at {@code offset}.
      *
-     * @return a promise of the bytes. It fails like that of {@link #get}, and with
+     * @return a promise of the bytes. It fails with {@link #DAMAGED} if they are corrupt, with
+     *     {@link ErrorCode#KEY_DOES_NOT_EXIST} if there is no such object, and with
      *     {@link ErrorCode#PRECONDITION_FAILED} if the range extends beyond the object.
      * @throws IllegalArgumentException if {@code offset} or {@code length} is negative
      */
@@ -101,7 +95,7 @@ public interface SnapshotStore {
 
     /**
      * Returns a promise of whether an object extends beyond {@code offset}. The default implementation reads that byte, and
-     * fails like {@link #get}.
+     * fails like {@link #read}.
      */
     default Promise<Boolean> hasByteAt(String name, long offset) {
         return read(name, offset, 1)
@@ -119,7 +113,7 @@ public interface SnapshotStore {
      * @return a promise of whether the object has been stored. If not, the caller has to {@link #write} it
      */
     default Promise<Boolean> putLink(String name, Path file) {
-        return Promise.of(new Outcome.Ok<>(false));
+        return Promises.ok(false);
     }
 
     /**
@@ -128,7 +122,7 @@ public interface SnapshotStore {
      * @return a promise of whether {@code file} has been created. If not, the caller has to {@link #read} the object
      */
     default Promise<Boolean> getLink(String name, Path file) {
-        return Promise.of(new Outcome.Ok<>(false));
+        return Promises.ok(false);
     }
 
     /** Deletes an object. Deleting one that does not exist succeeds, so the call can be retried. */

@@ -200,10 +200,8 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
     public void trimCaches() {
         try {
             chain.keyedOperators().forEach(KeyedStateOperator::trimCaches);
-        } catch (InvariantViolation e) {
-            throw e;
         } catch (Exception | Error e) {
-            throw chain.failure(name(), e);
+            throw failure(e);
         }
     }
 
@@ -237,10 +235,8 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
             } else if (item != null) {
                 NonInlinedCall.run(() -> process(item, clock));
             }
-        } catch (InvariantViolation e) {
-            throw e;
         } catch (Exception | Error e) {
-            throw chain.failure(name(), e);
+            throw failure(e);
         }
         busyNanos += clock.getAsLong() - before;
         hasUnflushed = true;
@@ -250,6 +246,11 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
     /** Returns when the stage needs a step even if nothing arrives, or {@link Long#MAX_VALUE} if it does not. */
     public long wakeAt() {
         return timersDueAt();
+    }
+
+    /** Attributes a failure to an operator of this stage, unless it is a broken invariant. */
+    final RuntimeException failure(Throwable thrown) {
+        return thrown instanceof InvariantViolation violation ? violation : chain.failure(name(), thrown);
     }
 
     private long timersDueAt() {
@@ -338,7 +339,7 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
     }
 
     void passBarrier(Item.Barrier barrier) {
-        listener.barrierAligned(barrier.snapshot(), plan, intake.frontierBeforeEnd(), chain);
+        listener.barrierAligned(barrier.snapshot(), intake.frontierBeforeEnd(), chain);
         broadcast(barrier);
     }
 

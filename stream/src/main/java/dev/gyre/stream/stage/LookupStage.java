@@ -1,6 +1,5 @@
 package dev.gyre.stream.stage;
 
-import dev.gyre.core.InvariantViolation;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Rescale;
 import dev.gyre.stream.graph.Plan;
@@ -88,10 +87,8 @@ public final class LookupStage extends ExchangeStage {
             if (!advance(before)) {
                 return hadItem;
             }
-        } catch (InvariantViolation e) {
-            throw e;
         } catch (Exception | Error e) {
-            throw chain.failure(name(), e);
+            throw failure(e);
         }
         busyNanos += clock.getAsLong() - before;
         hasUnflushed = true;

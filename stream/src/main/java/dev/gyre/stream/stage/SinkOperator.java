@@ -5,6 +5,7 @@ import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.api.SinkFinding;
 import dev.gyre.stream.operator.KeyOrderGate;
+import dev.gyre.stream.operator.RecordFailure;
 import dev.gyre.stream.operator.Terminal;
 import java.util.Objects;
 
@@ -12,7 +13,7 @@ import java.util.Objects;
 public final class SinkOperator extends Terminal {
     private final String name;
     private final Sink.Writer<Object> writer;
-    private NamedSinkWriter named;
+    private final NamedSinkWriter named;
     private boolean waitsForSnapshots;
     private boolean needsOrderPerPartition;
     private long written;
@@ -36,7 +37,7 @@ public final class SinkOperator extends Terminal {
 
     /** Lets the gate before this sink follow its snapshots. Call this before the writer is used. */
     void setGate(KeyOrderGate gate) {
-        named = new NamedSinkWriter(name, gate.watch(writer));
+        named.setGate(gate);
         needsOrderPerPartition = false;
     }
 
@@ -89,31 +90,15 @@ public final class SinkOperator extends Terminal {
         return named.statusFinding().map(SinkFinding::records).orElse(0L);
     }
 
-    /** Counts records that were passed to the {@linkplain #unwrapped writer} directly. */
-    void addWritten(int records) {
-        written += records;
-    }
-
-    /** Returns the writer as the sink created it. */
-    Sink.Writer<Object> unwrapped() {
-        return writer;
-    }
-
     @Override
     public void record(Object key, int hash, Object value, long time) {
         try {
             writer.write(value, time);
             written++;
         } catch (Exception | Error e) {
-            throw failed(value, e);
+            throw RecordFailure.of(this, value, e);
         }
     }
-
-    @Override
-    public void watermark(long time) {}
-
-    @Override
-    public void idle() {}
 
     @Override
     public void end() {

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -71,9 +72,9 @@ public final class SourceStage extends Stage {
         this.listener = listener;
         this.times = times;
         this.stampers = chain.stampers();
-        this.output = chain.sourceOutput(plan);
-        this.partitions = new PartitionReaders(
-                name, source, output, finished -> listener.partitionFinished(name, finished), chain, times);
+        this.output = chain.sourceOutput();
+        Consumer<String> onFinished = partition -> listener.partitionFinished(name, partition);
+        this.partitions = new PartitionReaders(name, source, output, onFinished, chain, times, chain::isPaused);
         partitions.setFeedsState(StageTraits.feedsState(plan.root()));
     }
 

@@ -269,17 +269,8 @@ public final class SinkKit<T> implements AutoCloseable {
     }
 
     private static void await(BooleanSupplier condition) {
-        long startNanos = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
-                throw new IllegalStateException("a writer has not finished its background work within " + TIMEOUT);
-            }
-            try {
-                Thread.sleep(1);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IllegalStateException("interrupted while waiting for a writer", e);
-            }
+        if (!new Patience(TIMEOUT).holds(condition)) {
+            throw new IllegalStateException("a writer has not finished its background work within " + TIMEOUT);
         }
     }
 

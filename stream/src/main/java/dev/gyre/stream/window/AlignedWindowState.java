@@ -7,6 +7,7 @@ import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.state.FrozenState;
+import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.state.GroupStates;
 import dev.gyre.stream.state.HeapBackend;
 import dev.gyre.stream.state.KeyMove;
@@ -22,7 +23,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -359,6 +360,11 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
         onlyTable = null;
     }
 
+    /** Passes each table and store of this group to {@code action}. */
+    void forEachPart(Consumer<GroupState> action) {
+        forEachPane(pane -> action.accept(pane.table));
+    }
+
     private void forEachPane(Consumer<Pane> action) {
         fired.values().forEach(action);
         reported.values().forEach(action);
@@ -419,13 +425,13 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
 
     @Override
     public void observeTypes(ObservedTypes keys, ObservedTypes states) {
-        forEachPane(pane -> pane.table.observeTypes(keys, states));
+        forEachPart(part -> part.observeTypes(keys, states));
     }
 
     @Override
     public void attach(Workspace next) {
         workspace = next;
-        forEachPane(pane -> pane.table.attach(next));
+        forEachPart(part -> part.attach(next));
     }
 
     @Override
@@ -451,20 +457,19 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
 
     @Override
     public long bytesOnDisk() {
-        return Stream.of(fired, reported, pending)
-                .flatMap(panes -> panes.values().stream())
-                .mapToLong(pane -> pane.table.bytesOnDisk())
-                .sum();
+        var sizes = LongStream.builder();
+        forEachPart(part -> sizes.add(part.bytesOnDisk()));
+        return sizes.build().sum();
     }
 
     @Override
     public void trimCache() {
-        forEachPane(pane -> pane.table.trimCache());
+        forEachPart(GroupState::trimCache);
     }
 
     @Override
     public void discard() {
-        forEachPane(pane -> pane.table.discard());
+        forEachPart(GroupState::discard);
     }
 
     @Override
@@ -494,10 +499,5 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
         pane(start, last, !isFired ? pending : hasEnded(last) ? fired : reported)
                 .table
                 .readFrom(in);
-    }
-
-    @Override
-    final void readOldEntry(ValueReader in) {
-        readEntry(in);
     }
 }

@@ -7,20 +7,19 @@ import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.state.FrozenState;
 import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.state.GroupStates;
-import dev.gyre.stream.state.ObservedTypes;
 import dev.gyre.stream.state.OrderedStore;
 import dev.gyre.stream.state.StateBackend;
 import dev.gyre.stream.state.StoreLayout;
 import dev.gyre.stream.state.StoreLayout.Column;
 import dev.gyre.stream.state.StoreLayout.Shape;
 import dev.gyre.stream.state.ValueFormat;
-import dev.gyre.stream.state.Workspace;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -182,15 +181,9 @@ final class SlidingWindowState extends AlignedWindowState {
     }
 
     @Override
-    public void observeTypes(ObservedTypes keys, ObservedTypes states) {
-        super.observeTypes(keys, states);
-        store.observeTypes(keys, states);
-    }
-
-    @Override
-    public void attach(Workspace next) {
-        super.attach(next);
-        store.attach(next);
+    void forEachPart(Consumer<GroupState> action) {
+        super.forEachPart(action);
+        action.accept(store);
     }
 
     @Override
@@ -198,23 +191,6 @@ final class SlidingWindowState extends AlignedWindowState {
         return freezePanes(1)
                 .map(panes -> panes.then(new FrozenState(List.of(true)))
                         .then(store.freeze().orElseThrow()));
-    }
-
-    @Override
-    public long bytesOnDisk() {
-        return super.bytesOnDisk() + store.bytesOnDisk();
-    }
-
-    @Override
-    public void trimCache() {
-        super.trimCache();
-        store.trimCache();
-    }
-
-    @Override
-    public void discard() {
-        super.discard();
-        store.discard();
     }
 
     @Override

@@ -8,7 +8,6 @@ import dev.gyre.stream.checkpoint.RestoredLocations;
 import dev.gyre.stream.checkpoint.SerializabilityCheck;
 import dev.gyre.stream.checkpoint.SnapshotSettings;
 import dev.gyre.stream.exchange.Item;
-import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.operator.ArrivalClock;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.stage.OperatorChain;
@@ -120,7 +119,7 @@ final class SnapshotParticipant {
     }
 
     /** Adds a stage to the snapshot whose barrier has just passed it. */
-    void barrierAligned(long snapshot, Plan.StagePlan stage, long watermark, OperatorChain chain) {
+    void barrierAligned(long snapshot, long watermark, OperatorChain chain) {
         ongoing(snapshot).ifPresent(part -> {
             part.addWatermark(chain, watermark);
             addStage(part, chain);

@@ -10,7 +10,4 @@ import java.util.function.Supplier;
  * @param wallClock returns nanoseconds since 1970
  * @param wakeUps creates a trigger that any thread may run to have the worker stepped
  */
-public record WorkerHost(LongSupplier wallClock, Supplier<Runnable> wakeUps) {
-    /** A host that steps its workers whether or not they ask for it, and whose wall clock stands still. */
-    static final WorkerHost POLLING = new WorkerHost(() -> 0, () -> () -> {});
-}
+public record WorkerHost(LongSupplier wallClock, Supplier<Runnable> wakeUps) {}

@@ -74,11 +74,6 @@ class SnapshotPartsTest {
         }
 
         @Override
-        public Promise<byte[]> get(String name) {
-            return memory.get(name);
-        }
-
-        @Override
         public Promise<byte[]> read(String name, long offset, int length) {
             return memory.read(name, offset, length);
         }

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Optional;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
 
@@ -119,7 +120,7 @@ class PlanDiagramTest {
     void boxesDoNotOverlap() {
         for (var job : new Job[] {TOTALS, large()}) {
             var outline = new PlanDiagram(job.plan());
-            var layout = new SvgLayout(outline);
+            var layout = new SvgLayout(outline, Optional.empty());
             var nodes = new ArrayList<SvgLayout.Node>();
             outline.boxes().forEach(box -> nodes.add(layout.node(box.index())));
             for (var one : nodes) {

@@ -14,9 +14,7 @@ class WatermarkGeneratorTest {
 
     private AbstractWatermarkGenerator generator(long disorder, long idleAfterNanos, boolean keepsLate) {
         return new WatermarkGenerator(
-                value -> (Long) value,
-                new WatermarkGenerator.Bounds(disorder, idleAfterNanos, Long.MAX_VALUE, keepsLate),
-                recorder);
+                value -> (Long) value, bounds(disorder, idleAfterNanos, Long.MAX_VALUE, keepsLate), recorder);
     }
 
     private static void batch(Operator generator, long... times) {
@@ -151,7 +149,7 @@ class WatermarkGeneratorTest {
     void unitNoticeNamesTheMistakeOfAJobThatUsesMillis() {
         var generator = withLimits(0, FutureLimits.DEFAULT, TimeUnitCheck.MILLIS);
         batch(generator, 1_700_000_000L * 1_000_000);
-        assertThat(generator.notice().orElseThrow().text())
+        assertThat(generator.notices().getFirst().text())
                 .contains("seconds were taken for milliseconds")
                 .doesNotContain("assignTimestamps");
     }
@@ -188,9 +186,7 @@ class WatermarkGeneratorTest {
         batch(generator, 9);
         assertThat(recorder.take()).last().isEqualTo(new Recorder.Out(Operator.NO_KEY, 9L, 9));
         var marking = new WatermarkGenerator(
-                value -> (Long) value,
-                new WatermarkGenerator.Bounds(0, Long.MAX_VALUE, Long.MAX_VALUE, true),
-                new Recorder(recorder.out));
+                value -> (Long) value, bounds(0, Long.MAX_VALUE, Long.MAX_VALUE, true), new Recorder(recorder.out));
         batch(marking, 10);
         batch(marking, 9, 10);
         assertThat(recorder.take())
@@ -259,9 +255,7 @@ class WatermarkGeneratorTest {
 
     private AbstractWatermarkGenerator holding(long disorder, long idleAfterNanos, long maxDrift) {
         return new WatermarkGenerator(
-                value -> (Long) value,
-                new WatermarkGenerator.Bounds(disorder, idleAfterNanos, maxDrift, false),
-                recorder);
+                value -> (Long) value, bounds(disorder, idleAfterNanos, maxDrift, false), recorder);
     }
 
     @Test
@@ -341,9 +335,7 @@ class WatermarkGeneratorTest {
     void afterARestartTimeMayBeEarlier() {
         var restarted = new Recorder();
         var generator = new WatermarkGenerator(
-                value -> (Long) value,
-                new WatermarkGenerator.Bounds(0, Long.MAX_VALUE, Long.MAX_VALUE, false),
-                restarted);
+                value -> (Long) value, bounds(0, Long.MAX_VALUE, Long.MAX_VALUE, false), restarted);
         generator.partitionEvent(new PartitionEvent.Added("a"));
         batchOf(generator, "a", 1, 1000);
         generator.partitionEvent(new PartitionEvent.Restart());
@@ -386,5 +378,21 @@ class WatermarkGeneratorTest {
         assertThat(recorder.epochs).isEmpty();
         hold(second, "a", false);
         assertThat(recorder.epochs).containsExactly(89L);
+    }
+
+    /** Returns settings that are not strict, with the default limits, for timestamps in nanoseconds. */
+    private static WatermarkGenerator.Bounds bounds(
+            long disorder, long idleAfterNanos, long maxDrift, boolean keepsLate) {
+        return new WatermarkGenerator.Bounds(
+                disorder,
+                idleAfterNanos,
+                maxDrift,
+                keepsLate,
+                false,
+                false,
+                false,
+                FutureLimits.DEFAULT,
+                TimeUnitCheck.NANOS,
+                new Stragglers());
     }
 }

@@ -13,8 +13,8 @@ import dev.gyre.stream.graph.TimeOperators;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.operator.Recorder;
 import dev.gyre.stream.state.GroupStates;
-import dev.gyre.stream.window.EventTimeOperator;
 import dev.gyre.stream.window.IntervalBounds;
+import dev.gyre.stream.window.WindowSettings;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +46,7 @@ class ColumnGroupTest {
     }
 
     private ProcessOperator join() {
-        var settings = new EventTimeOperator.Settings("state", 0, false);
+        var settings = WindowSettings.of("state", 0, false);
         return (ProcessOperator)
                 TimeOperators.join(settings, new IntervalBounds(10, 10), (left, right) -> left + "+" + right)
                         .create(SITE, recorder)

@@ -116,11 +116,6 @@ final class SimulatedLoop extends SnapshotStoreTest.Loop {
             }
 
             @Override
-            public Promise<byte[]> get(String name) {
-                return ask(store -> store.get(name));
-            }
-
-            @Override
             public Promise<byte[]> read(String name, long offset, int length) {
                 return ask(store -> store.read(name, offset, length));
             }

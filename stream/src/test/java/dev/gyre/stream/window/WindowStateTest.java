@@ -19,7 +19,7 @@ class WindowStateTest {
     private static final Windows TUMBLING = new Windows.Aligned(10, 10);
     private static final Windows SLIDING = new Windows.Aligned(20, 10);
     private static final Windows SESSIONS = new Windows.Session(5);
-    private static final EventTimeOperator.Settings DROPPING = new EventTimeOperator.Settings("w", 0, false);
+    private static final EventTimeOperator.Settings DROPPING = WindowSettings.of("w", 0, false);
 
     /** Stored format 8: the counts of the records 1, 2, 12 and 25 at the watermark 21, with a lateness of 10. */
     private static final byte[] OLD_SLIDING = HexFormat.of()
@@ -138,7 +138,7 @@ class WindowStateTest {
         var run = new WindowRun(DROPPING, TUMBLING, new Aggregates.Count<>()).watermark(20);
         run.records(9).record(0, new PreAggregatedValue(new long[] {5}, 5), 9);
 
-        var notice = ((NoticeSource) run.operator).notice().orElseThrow();
+        var notice = ((NoticeSource) run.operator).notices().getFirst();
         assertThat(notice.count()).isEqualTo(6);
         assertThat(notice.problem().text()).contains("one of the window up to 1970-01-01T00:00:00.000000009Z");
     }

@@ -3,6 +3,7 @@ package dev.gyre.stream.worker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.Job;
+import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.checkpoint.SnapshotSettings;
 import dev.gyre.stream.exchange.Assignment;
@@ -58,9 +59,17 @@ class LookupHandOverTest {
 
         Node(int id) {
             this.id = id;
-            var snapshots = new SnapshotSettings(job.types(), String::valueOf, 1 << 16, false);
-            var setup = new WorkerSetup(id, 1, BOTH, Optional.empty(), new RestoredState(job.types()), snapshots);
-            worker = new Worker(job.plan(), setup, this);
+            var snapshots = new SnapshotSettings(job.types(), String::valueOf, 1 << 16, false, Optional::empty);
+            var setup = new WorkerSetup(
+                    id,
+                    1,
+                    BOTH,
+                    Optional.empty(),
+                    new RestoredState(job.types()),
+                    snapshots,
+                    SinkEnvironment.UNKNOWN,
+                    Optional.empty());
+            worker = new Worker(job.plan(), setup, this, new WorkerHost(() -> 0, () -> () -> {}));
         }
 
         void runUntilIdle() {
@@ -68,7 +77,7 @@ class LookupHandOverTest {
                 while (!inbox.isEmpty()) {
                     inbox.remove().run();
                 }
-            } while (worker.step(0) || !inbox.isEmpty());
+            } while (worker.step(0, () -> 0) || !inbox.isEmpty());
         }
 
         @Override

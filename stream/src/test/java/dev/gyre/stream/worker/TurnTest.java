@@ -7,6 +7,7 @@ import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.api.WindowResult;
 import dev.gyre.stream.api.Windows;
@@ -151,11 +152,15 @@ class TurnTest {
 
     private void begin(Job job) {
         var assignment = Assignment.of(1, job.plan().groups(), List.of(0, 1));
-        var how = new SnapshotSettings(job.types(), snapshot -> "snapshot-" + snapshot, portionBytes, true);
+        var how = new SnapshotSettings(
+                job.types(), snapshot -> "snapshot-" + snapshot, portionBytes, true, Optional::empty);
         for (int id : assignment.workers()) {
             var restored = new RestoredState(Types.builtIn());
-            var setup = new WorkerSetup(id, 1, assignment, Optional.empty(), restored, how);
-            workers.put(id, new Worker(job.plan(), setup, new Direct(id, workers)));
+            var setup = new WorkerSetup(
+                    id, 1, assignment, Optional.empty(), restored, how, SinkEnvironment.UNKNOWN, Optional.empty());
+            workers.put(
+                    id,
+                    new Worker(job.plan(), setup, new Direct(id, workers), new WorkerHost(() -> 0, () -> () -> {})));
         }
         workers.forEach((id, worker) -> worker.openPartition("in", id.toString()));
     }
@@ -166,9 +171,9 @@ class TurnTest {
 
     /** Runs one turn of the first worker, and {@code ofTheOther} turns of the second. */
     private void turns(int ofTheOther) {
-        workers.get(0).step(0);
+        workers.get(0).step(0, () -> 0);
         for (int i = 0; i < ofTheOther; i++) {
-            workers.get(1).step(0);
+            workers.get(1).step(0, () -> 0);
         }
     }
 
@@ -214,19 +219,20 @@ class TurnTest {
         begin(1);
         isDry = true;
         var worker = workers.get(0);
-        worker.step(0);
+        worker.step(0, () -> 0);
         for (long millis = 2; millis < 10; millis++) {
-            assertThat(worker.step(millis * 1_000_000)).isFalse();
+            long now = millis * 1_000_000;
+            assertThat(worker.step(now, () -> now)).isFalse();
         }
         isDry = false;
-        assertThat(worker.step(20_000_000)).isTrue();
+        assertThat(worker.step(20_000_000, () -> 20_000_000)).isTrue();
     }
 
     @Test
     void whoHasMoreToReadGoesOnThoughNobodyIsSentAnything() {
         begin(Long.MAX_VALUE);
         for (int i = 0; i < 20; i++) {
-            assertThat(workers.get(0).step(0)).isTrue();
+            assertThat(workers.get(0).step(0, () -> 0)).isTrue();
         }
         assertThat(read(0)).isGreaterThanOrEqualTo(20L * Batch.CAPACITY);
     }
@@ -241,14 +247,14 @@ class TurnTest {
             turns(1);
         }
         for (int i = 0; i < ahead; i++) {
-            workers.get(1).step(0); // in which round of its turn the first takes the barrier
+            workers.get(1).step(0, () -> 0); // in which round of its turn the first takes the barrier
         }
         workers.values().forEach(worker -> worker.snapshot(1, SnapshotKind.REGULAR));
         for (int i = 0; i < 20; i++) {
-            workers.get(1).step(0); // there are records behind its barrier when the other looks
+            workers.get(1).step(0, () -> 0); // there are records behind its barrier when the other looks
         }
         while (!atBarrier.containsKey(0)) {
-            workers.get(0).step(0);
+            workers.get(0).step(0, () -> 0);
         }
         assertThat(written).isEqualTo(atBarrier.get(0));
         turns(1);

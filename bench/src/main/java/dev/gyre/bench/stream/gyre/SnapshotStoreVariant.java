@@ -9,12 +9,14 @@ import dev.gyre.core.host.LocalSender;
 import dev.gyre.core.host.LocalSettings;
 import dev.gyre.raft.core.Timing;
 import dev.gyre.stream.control.ControlSettings;
+import dev.gyre.stream.node.Deployment;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.ReplicatedSnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
+import dev.gyre.stream.transport.TransportMode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -93,7 +95,11 @@ public enum SnapshotStoreVariant {
                         NODES,
                         stores,
                         loop::runAll,
-                        new Watching(ends));
+                        new Watching(ends),
+                        new TransportMode.Direct(),
+                        JobNodeSettings.PORTION_BYTES,
+                        Deployment.CLUSTER,
+                        JobNodeSettings.RESTARTS);
                 ServiceFactory<JobMessage, JobNode.Signal> factory = node -> new JobNode(node, settings);
                 host.start(id, JobMessage.class, factory);
             }
