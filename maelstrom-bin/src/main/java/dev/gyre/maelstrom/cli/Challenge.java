@@ -1,8 +1,8 @@
 package dev.gyre.maelstrom.cli;
 
+import dev.gyre.workloads.result.Figure;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -79,7 +79,7 @@ record Challenge(String id, String title, String node, NodeTemplate template, Li
                             + " and a cas on lin-kv; failed cas requests are not scored",
                     "kafka",
                     NodeTemplate.OWNED_LOGS,
-                    List.of(new Stage("run", words(KAFKA_2), List.of(messages(LIN_KV_MESSAGES))))),
+                    List.of(new Stage("run", words(KAFKA_2), List.of(new Mark(Figure.MESSAGES, LIN_KV_MESSAGES))))),
             new Challenge(
                     "6a",
                     "transactions on one node",
@@ -111,23 +111,8 @@ record Challenge(String id, String title, String node, NodeTemplate template, Li
      */
     record Stage(String name, List<String> arguments, List<Mark> marks) {}
 
-    /**
-     * A performance target: a value in the results that must stay below a limit.
-     *
-     * @param label the name of the value, with its unit
-     * @param path the keys that lead to the value in the result map
-     * @param limit the exclusive upper bound
-     */
-    record Mark(String label, List<String> path, double limit) {
-        /** Returns the measured value, or empty if the results do not contain it. */
-        Optional<Double> figure(Map<String, Object> results) {
-            Object value = results;
-            for (var key : path) {
-                value = value instanceof Map<?, ?> map ? map.get(key) : null;
-            }
-            return value instanceof Number number ? Optional.of(number.doubleValue()) : Optional.empty();
-        }
-    }
+    /** A performance target: a figure that must stay below a limit. */
+    record Mark(Figure figure, double limit) {}
 
     /** Returns the workload, which all stages share. */
     String workload() {
@@ -154,16 +139,12 @@ record Challenge(String id, String title, String node, NodeTemplate template, Li
 
     private static List<Stage> efficient(double messages, double medianMillis, double maxMillis) {
         var marks = List.of(
-                messages(messages),
-                new Mark("stable latency, median, ms", List.of("workload", "stable-latencies", "0.5"), medianMillis),
-                new Mark("stable latency, max, ms", List.of("workload", "stable-latencies", "1"), maxMillis));
+                new Mark(Figure.MESSAGES, messages),
+                new Mark(Figure.MEDIAN_STABLE_LATENCY, medianMillis),
+                new Mark(Figure.MAX_STABLE_LATENCY, maxMillis));
         return List.of(
                 new Stage("calm", words(BROADCAST_25), marks),
                 new Stage("under partitions", words(BROADCAST_25 + PARTITION), List.of()));
-    }
-
-    private static Mark messages(double limit) {
-        return new Mark("server msgs-per-op", List.of("net", "servers", "msgs-per-op"), limit);
     }
 
     private static List<String> words(String command) {

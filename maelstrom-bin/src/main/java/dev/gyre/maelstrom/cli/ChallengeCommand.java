@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -23,11 +24,14 @@ import picocli.CommandLine.Parameters;
             "",
             "Exit codes: 0 passed; 1 failed; 2 unknown; 254 invalid arguments; 255 internal error.",
             "",
-            "Example: maelstrom challenge 3d --service app.BroadcastNode --class-path target/classes"
+            "Example: maelstrom challenge 3d --service app.BroadcastNode --class-path target/classes --simulate"
         })
 final class ChallengeCommand extends Subcommand {
     /** The property in which the launcher passes the folder of the executables. */
     private static final String HOME = "gyre.home";
+
+    /** The default is small because a run of a challenge has up to 30,000 operations. */
+    private static final int DEFAULT_SEEDS = 3;
 
     private final List<String> binaryArguments;
 
@@ -37,13 +41,25 @@ final class ChallengeCommand extends Subcommand {
     @Option(
             names = "--bin",
             paramLabel = "FILE",
-            description = "The node executable. Default: the example node for the challenge.")
+            description = "The node executable or, with --simulate, the name of an example node. Default: the example node for the challenge.")
     private @Nullable Path bin;
 
     @Mixin
     private final UserNodeClassFlags service = new UserNodeClassFlags();
 
-    @Option(names = "--seed", paramLabel = "NUMBER", description = "The seed, as for maelstrom test. Default: random.")
+    @Option(
+            names = "--simulate",
+            description = "Run the tests in virtual time, as maelstrom simulate --no-variation does, so that the figures"
+                    + " do not depend on the load of this machine.")
+    private boolean simulates;
+
+    @Option(
+            names = "--seeds",
+            paramLabel = "N",
+            description = "With --simulate, the number of seeds for each test. The worst is scored. Default: " + DEFAULT_SEEDS + ".")
+    private @Nullable Integer seeds;
+
+    @Option(names = "--seed", paramLabel = "NUMBER", description = "The seed, as for maelstrom test. Default: random, or 1 with --simulate.")
     private @Nullable Long seed;
 
     @Option(
@@ -60,6 +76,9 @@ final class ChallengeCommand extends Subcommand {
     @Override
     public Integer call() throws IOException, InterruptedException {
         service.checkAgainst(bin != null);
+        if (seeds != null && !simulates) {
+            throw new UsageError("--seeds applies only to a simulation; add --simulate, or remove it");
+        }
         var validity = Validity.VALID;
         for (var challenge : challenges()) {
             validity = validity.and(run(challenge));
@@ -87,16 +106,8 @@ final class ChallengeCommand extends Subcommand {
             if (initLimit != null) {
                 arguments.add("--init-limit=" + initLimit);
             }
-            var test = new TestCommand(console, store, binaryArguments);
-            new CommandLine(test).parseArgs(arguments.toArray(String[]::new));
-            test.check();
-            console.note("challenge " + challenge.id() + ", " + stage.name() + ": maelstrom test "
-                    + String.join(" ", arguments));
-            var report = test.runOnce(Optional.ofNullable(seed).orElseGet(DefaultSeedSource::seed));
-            if (report.results().validity() != Validity.VALID) {
-                report.results().sentences().forEach(console::print);
-            }
-            score.add(stage, report.results());
+            var heading = "challenge " + challenge.id() + ", " + stage.name();
+            score.add(stage, simulates ? simulate(heading, arguments) : test(heading, arguments));
         }
         console.print("");
         console.print(score.toString());
@@ -110,6 +121,30 @@ final class ChallengeCommand extends Subcommand {
         return score.validity();
     }
 
+    private Score test(String heading, List<String> arguments) throws IOException, InterruptedException {
+        var test = new TestCommand(console, store, binaryArguments);
+        new CommandLine(test).parseArgs(arguments.toArray(String[]::new));
+        test.check();
+        console.note(heading + ": maelstrom test " + String.join(" ", arguments));
+        var results = test.runOnce(Optional.ofNullable(seed).orElseGet(DefaultSeedSource::seed)).results();
+        if (results.validity() != Validity.VALID) {
+            results.sentences().forEach(console::print);
+        }
+        return Score.of(results);
+    }
+
+    private Score simulate(String heading, List<String> ofTest) throws IOException, InterruptedException {
+        var arguments = new ArrayList<>(ofTest);
+        arguments.addAll(List.of("--no-variation", "--seeds=" + Objects.requireNonNullElse(seeds, DEFAULT_SEEDS)));
+        if (seed != null) {
+            arguments.add("--seed=" + seed);
+        }
+        var simulation = new SimulateCommand(console, store, binaryArguments);
+        new CommandLine(simulation).parseArgs(arguments.toArray(String[]::new));
+        console.note(heading + ": maelstrom simulate " + String.join(" ", arguments));
+        return simulation.sweep();
+    }
+
     private List<String> nodeFlags(Challenge challenge) {
         return service.isGiven()
                 ? service.arguments()
@@ -119,6 +154,9 @@ final class ChallengeCommand extends Subcommand {
     private Path binary(Challenge challenge) {
         if (bin != null) {
             return bin;
+        }
+        if (simulates) {
+            return Path.of(challenge.node());
         }
         String home = System.getProperty(HOME);
         if (home == null) {

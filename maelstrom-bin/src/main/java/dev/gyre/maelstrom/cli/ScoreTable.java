@@ -1,7 +1,6 @@
 package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.checker.Validity;
-import dev.gyre.workloads.result.Results;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -17,16 +16,16 @@ final class ScoreTable {
     }
 
     /** Adds the rows of one run. A missing value counts as a failure, unless the verdict of the run is unknown. */
-    void add(Challenge.Stage stage, Results results) {
-        row(stage, "verdict", results.validity().name().toLowerCase(Locale.ROOT), "valid", results.validity());
+    void add(Challenge.Stage stage, Score score) {
+        row(stage, "verdict", score.validity().name().toLowerCase(Locale.ROOT), "valid", score.validity());
         for (var mark : stage.marks()) {
-            Optional<Double> figure = mark.figure(results.map());
+            Optional<Double> figure = score.figures().apply(mark.figure());
             boolean met = figure.isPresent() && figure.get() < mark.limit();
             var unmet =
-                    figure.isEmpty() && results.validity() == Validity.UNKNOWN ? Validity.UNKNOWN : Validity.INVALID;
+                    figure.isEmpty() && score.validity() == Validity.UNKNOWN ? Validity.UNKNOWN : Validity.INVALID;
             row(
                     stage,
-                    mark.label(),
+                    mark.figure().label(),
                     figure.map(ScoreTable::number).orElse("none"),
                     "< " + number(mark.limit()),
                     met ? Validity.VALID : unmet);

@@ -145,6 +145,11 @@ final class SimulateCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        return conclude(sweep().validity());
+    }
+
+    /** Runs the seeds, and prints the report up to its verdict. */
+    Score sweep() throws IOException, InterruptedException {
         var length = sweeping.length();
         if (repeatEvery < 0) {
             throw new UsageError("--repeat-every must be 0 or more, but was " + repeatEvery);
@@ -250,8 +255,8 @@ final class SimulateCommand extends Subcommand {
                 .onExit(aborted -> runner.exited(settings, arguments(settings), nodes.program(), aborted));
     }
 
-    /** Reports a sweep in which no single seed was invalid, and returns the exit code. */
-    private int sumUp(ProgramToSimulate nodes, Sweep<?> sweep, SweepTotals totals, long first)
+    /** Reports a sweep in which no single seed was invalid. */
+    private Score sumUp(ProgramToSimulate nodes, Sweep<?> sweep, SweepTotals totals, long first)
             throws IOException, InterruptedException {
         long wallNanos = sweep.elapsedNanos();
         var summary = totals.summary();
@@ -276,11 +281,11 @@ final class SimulateCommand extends Subcommand {
             printReplay("Run it again:", report.folder());
             console.print("");
         }
-        return conclude(summary.validity());
+        return new Score(summary.validity(), summary::worst);
     }
 
-    /** Runs a failing seed again with full recording, reports it, shrinks it, and returns the exit code. */
-    private int failed(ProgramToSimulate nodes, Sweep.Seed<ScriptRunner.Outcome> seed, int before)
+    /** Runs a failing seed again with full recording, reports it, and shrinks it. */
+    private Score failed(ProgramToSimulate nodes, Sweep.Seed<ScriptRunner.Outcome> seed, int before)
             throws IOException, InterruptedException {
         var settings = settings(nodes, seed.number());
         var runner = new TestRunner(store, console);
@@ -325,7 +330,7 @@ final class SimulateCommand extends Subcommand {
             printReplay("Run it again:", report.folder());
         }
         console.print("");
-        return conclude(seed.trial().results().validity());
+        return Score.of(seed.trial().results());
     }
 
     /** Shows the verdict at once, because the report may take a while. */

@@ -1,6 +1,7 @@
 package dev.gyre.maelstrom.report;
 
 import dev.gyre.maelstrom.report.OperationView.Kind;
+import dev.gyre.workloads.result.Quantiles;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -80,6 +80,7 @@ class MaelstromTest {
             challenge 1 --service app.None --class-path src  | app.None
             challenge 1 --service app.None --bin node        | --bin and --service
             challenge 1 --class-path src                     | requires --service
+            challenge 1 --seeds 2                            | add --simulate
             challenge 3z                                     | Valid values: 1, 2, 3a
             challenge 1 --bin /nowhere/node                  | there is no such file
             demo                                             | cannot locate the project; use the launcher

@@ -44,7 +44,7 @@ class ScoreTableTest {
     @Test
     void aFigureThatIsMissingFails() {
         var table = new ScoreTable();
-        table.add(CALM, new Results(Validity.VALID, List.of(), new LinkedHashMap<>()));
+        table.add(CALM, Score.of(new Results(Validity.VALID, List.of(), new LinkedHashMap<>())));
 
         assertThat(table.validity()).isEqualTo(Validity.INVALID);
         assertThat(table.toString()).contains("none");
@@ -82,10 +82,10 @@ class ScoreTableTest {
         return table.validity();
     }
 
-    private static Results results(Validity validity, float messages, int median, int max) {
+    private static Score results(Validity validity, float messages, int median, int max) {
         var map = new LinkedHashMap<String, Object>();
         map.put("net", Map.of("servers", Map.of("msgs-per-op", messages)));
         map.put("workload", Map.of("stable-latencies", Map.of("0", 0, "0.5", median, "1", max)));
-        return new Results(validity, List.of(), map);
+        return Score.of(new Results(validity, List.of(), map));
     }
 }

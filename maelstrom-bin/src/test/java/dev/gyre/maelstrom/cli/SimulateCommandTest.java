@@ -38,6 +38,19 @@ class SimulateCommandTest extends CommandLineTest {
     }
 
     @Test
+    @EveryCommit
+    void passingSweepPrintsItsMessagesPerOperationAndItsLatencies() {
+        assertThat(command("simulate -w lin-kv --bin lin-kv-proxy --node-count 2 --time-limit 4 --latency 10 --seeds 2"))
+                .as(out())
+                .isZero();
+
+        assertThat(out())
+                .containsPattern("\n  server msgs-per-op +2.00 +2.00 +2.00\n")
+                .containsPattern("\n  latency, median, ms +20.00 +20.00 +20.00\n")
+                .doesNotContain("stable latency");
+    }
+
+    @Test
     void assertionThatHoldsInNoSeedMakesTheSweepInvalid() {
         assertThat(command(misbehaving("1000", ""))).isOne();
 

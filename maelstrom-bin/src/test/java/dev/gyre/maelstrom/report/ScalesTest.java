@@ -3,6 +3,7 @@ package dev.gyre.maelstrom.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.workloads.result.Quantiles;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;

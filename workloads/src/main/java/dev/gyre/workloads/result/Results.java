@@ -79,7 +79,7 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
         var errors = FailureContext.errors(run.history());
 
         var map = figures();
-        map.put("perf", perf());
+        map.put("perf", perf(run.history()));
         map.put("timeline", valid());
         map.put("exceptions", exceptions(run));
         map.put("stats", stats.toMap());
@@ -227,9 +227,21 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
         return map;
     }
 
-    /** Returns Maelstrom's {@code perf} entry, which is always valid because charts are not checked. */
-    private static SequencedMap<String, Object> perf() {
+    /** Returns Maelstrom's {@code perf} entry, which is always valid because neither charts nor latencies are checked. */
+    private static SequencedMap<String, Object> perf(List<? extends Operation<?, ?>> history) {
         var map = figures();
+        long[] micros = history.stream()
+                .filter(Operation::isOk)
+                .mapToLong(operation -> (operation.completedNanos() - operation.invokedNanos()) / 1_000)
+                .toArray();
+        if (micros.length > 0) {
+            var quantiles = new Quantiles(micros);
+            var millis = figures();
+            for (var quantile : List.of("0.5", "0.95", "0.99", "1")) {
+                millis.put(quantile, quantiles.at(Double.parseDouble(quantile)) / 1e3);
+            }
+            map.put("latencies", millis);
+        }
         map.put("latency-graph", valid());
         map.put("rate-graph", valid());
         map.put("valid?", true);

@@ -11,6 +11,8 @@ import dev.gyre.workloads.engine.RunResult;
 import dev.gyre.workloads.operator.Rescaler.Ending;
 import dev.gyre.workloads.text.Phrases;
 import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -28,6 +30,7 @@ import java.util.TreeSet;
 public final class SweepSummary {
     private final Map<String, OperationStats.Tally> operations = new TreeMap<>();
     private final Map<String, Injections> faults = new TreeMap<>();
+    private final Map<Figure, DoubleSummaryStatistics> figures = new EnumMap<>(Figure.class);
     /** For each function, the first seed that never served it although its faults left a majority working. */
     private final Map<String, Long> unservedIn = new TreeMap<>();
 
@@ -96,6 +99,9 @@ public final class SweepSummary {
         summary.requestedFaults.addAll(run.faults().requested());
         summary.faultFree = FaultFreeOutcomeCounts.of(run);
         summary.sometimes.addAll(sometimes);
+        for (var figure : Figure.values()) {
+            figure.in(results.map()).ifPresent(value -> summary.valuesOf(figure).accept(value));
+        }
         summary.seeds = 1;
         if (results.validity() == Validity.UNKNOWN) {
             summary.inconclusive = 1;
@@ -132,6 +138,7 @@ public final class SweepSummary {
     public void add(SweepSummary later) {
         later.operations.forEach((function, tally) -> operations.merge(function, tally, OperationStats.Tally::plus));
         later.faults.forEach((fault, injections) -> faults.merge(fault, injections, Injections::plus));
+        later.figures.forEach((figure, values) -> valuesOf(figure).combine(values));
         requestedFaults.addAll(later.requestedFaults);
         later.unservedIn.forEach(unservedIn::putIfAbsent);
         faultFree = faultFree.plus(later.faultFree);
@@ -141,6 +148,15 @@ public final class SweepSummary {
         seeds += later.seeds;
         repeated += later.repeated;
         inconclusive += later.inconclusive;
+    }
+
+    private DoubleSummaryStatistics valuesOf(Figure figure) {
+        return figures.computeIfAbsent(figure, absent -> new DoubleSummaryStatistics());
+    }
+
+    /** Returns the highest value of a figure in any seed, or empty if none has measured it. */
+    public Optional<Double> worst(Figure figure) {
+        return Optional.ofNullable(figures.get(figure)).map(DoubleSummaryStatistics::getMax);
     }
 
     /** Returns the number of seeds whose verdict is unknown. */
@@ -220,13 +236,21 @@ public final class SweepSummary {
         return findings;
     }
 
-    /** Returns tables of the operations, faults and assertions by kind. */
+    /** Returns tables of the operations, figures, faults and assertions. */
     public List<String> lines() {
         var lines = new ArrayList<String>();
         lines.add(row("operation", "made", "ok", "failed", "unknown"));
         operations.forEach(
                 (function, tally) -> lines.add(row(function, tally.count(), tally.ok(), tally.failed(), tally.unknown())
                         + (tally.ok() == 0 ? "  never served" : "")));
+        if (!figures.isEmpty()) {
+            lines.add("");
+            lines.add(String.format(Locale.ROOT, "  %-26s %9s %10s %10s", "figure", "best seed", "mean", "worst seed"));
+            figures.forEach((figure, values) -> lines.add(String.format(
+                    Locale.ROOT,
+                    "  %-26s %9.2f %10.2f %10.2f",
+                    figure.label(), values.getMin(), values.getAverage(), values.getMax())));
+        }
         if (!faults.isEmpty()) {
             lines.add("");
             lines.add(row("fault", "injected", "in seeds"));

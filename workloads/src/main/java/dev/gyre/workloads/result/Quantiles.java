@@ -1,13 +1,13 @@
-package dev.gyre.maelstrom.report;
+package dev.gyre.workloads.result;
 
 import java.util.Arrays;
 
 /** Computes quantiles as Maelstrom does, without interpolation: {@code sorted[min(n - 1, floor(n p))]}. */
-final class Quantiles {
+public final class Quantiles {
     private final long[] sorted;
 
     /** Creates quantiles of at least one value, given in any order. */
-    Quantiles(long[] values) {
+    public Quantiles(long[] values) {
         if (values.length == 0) {
             throw new IllegalArgumentException("quantiles need at least one value");
         }
@@ -16,7 +16,7 @@ final class Quantiles {
     }
 
     /** Returns the value at quantile {@code p}, from 0 (the minimum) to 1 (the maximum). */
-    long at(double p) {
+    public long at(double p) {
         return sorted[(int) Math.min(sorted.length - 1, Math.floor(sorted.length * p))];
     }
 }
