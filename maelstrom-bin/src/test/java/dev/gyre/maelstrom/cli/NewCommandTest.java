@@ -75,6 +75,14 @@ class NewCommandTest extends CommandLineTest {
         }
     }
 
+    @Test
+    void projectRunsItsTestsWithTheOptionsForFastSimulations() {
+        assertThat(command("new FOLDER/my-node")).as(err()).isZero();
+        assertThat(folder().resolve("my-node/pom.xml"))
+                .content()
+                .contains("<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>");
+    }
+
     /** The simulator captures the logs of its nodes, so switching the logger off would hide only its own warnings. */
     @Test
     void projectLeavesTheLoggerOn() {
