@@ -13,11 +13,7 @@
   </properties>
 @REPOSITORIES@
   <dependencies>
-    <dependency>
-      <groupId>dev.gyre</groupId>
-      <artifactId>@LIBRARY@</artifactId>
-      <version>${gyre.version}</version>
-    </dependency>
+@LIBRARIES@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
@@ -89,7 +85,7 @@
           </archive>
         </configuration>
       </plugin>
-      <!-- Trains a cache of classes, with which the script "run" starts faster. -->
+      <!-- Writes a start script, which the script "run" then uses. The profile "short" also trains a cache of classes. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -102,7 +98,7 @@
             </goals>
             <configuration>
               <executable>${java.home}/bin/java</executable>
-              <commandlineArgs>-cp %classpath dev.gyre.core.host.launch.StartScripts short @CLASS@</commandlineArgs>
+              <commandlineArgs>-cp %classpath dev.gyre.core.host.launch.StartScripts @PROFILE@ @CLASS@</commandlineArgs>
             </configuration>
           </execution>
         </executions>

@@ -125,7 +125,8 @@ public final class NetNode<M, S> implements HostHandle {
         var remotes = new HashMap<String, RemoteNodes.Remote>();
         options.remotes()
                 .forEach((id, remote) -> remotes.put(id, new RemoteNodes.Remote(remote.address(), remote.client())));
-        var runtime = NettyScope.call(() -> NodeRuntime.start(settings, options, remotes, types, factory));
+        var directory = new RemoteNodes.Directory(remotes, options.undeclared());
+        var runtime = NettyScope.call(() -> NodeRuntime.start(settings, options, directory, types, factory));
         return new NetNode<>(runtime, settings.stopTimeout());
     }
 

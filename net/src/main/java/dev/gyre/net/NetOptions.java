@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -54,6 +55,7 @@ public final class NetOptions {
         Authorizer authorizer = Authorizer.BY_ROLE;
         final Map<Setting, Object> raft = new EnumMap<>(Setting.class);
         final Map<String, Remote> remotes = new TreeMap<>();
+        Set<String> undeclared = Set.of();
     }
 
     private NetOptions(Values values) {
@@ -73,6 +75,7 @@ public final class NetOptions {
         copy.authorizer = values.authorizer;
         copy.raft.putAll(values.raft);
         copy.remotes.putAll(values.remotes);
+        copy.undeclared = values.undeclared;
         change.accept(copy);
         return new NetOptions(copy);
     }
@@ -349,6 +352,15 @@ public final class NetOptions {
                 throw new IllegalArgumentException(id + " is listed twice among the remotes: remove one entry");
             }
         }));
+    }
+
+    /** Returns these options with the nodes of the roles that this node's role does not call. A message to one of them throws. */
+    NetOptions withUndeclared(Set<String> ids) {
+        return with(next -> next.undeclared = Set.copyOf(ids));
+    }
+
+    Set<String> undeclared() {
+        return values.undeclared;
     }
 
     Map<String, Remote> remotes() {

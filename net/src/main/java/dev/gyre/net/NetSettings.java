@@ -2,6 +2,7 @@ package dev.gyre.net;
 
 import dev.gyre.core.Internal;
 import dev.gyre.core.Storage;
+import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.config.CommandLine;
 import dev.gyre.core.config.Configuration;
 import dev.gyre.core.config.Help;
@@ -82,10 +83,10 @@ public final class NetSettings {
     }
 
     static void checkId(String id) {
-        if (!id.matches(Storage.NAME_PATTERN) || id.startsWith("c")) {
+        if (!id.matches(Storage.NAME_PATTERN) || IncomingMessage.isReservedId(id)) {
             throw new IllegalArgumentException(
                     "\"" + id + "\" is not a valid node id: use 1 to 200 letters, digits, '.', '_' and '-',"
-                            + " and do not begin with a dot or with c, which is reserved for clients");
+                            + " do not begin with a dot, and avoid ids such as c1, which are reserved for clients");
         }
     }
 
@@ -94,7 +95,7 @@ public final class NetSettings {
      * neither HTTP nor TLS. If its service stores anything, add {@link #dataIn} or {@link #inMemory}.
      *
      * @param nodeId the node's permanent id: 1 to 200 letters, digits, dots, underscores and hyphens. It must not begin
-     *     with a dot, or with {@code c}, which is reserved for clients
+     *     with a dot, or be {@code c} alone or with a number, which is reserved for clients
      * @throws IllegalArgumentException if the id is invalid
      */
     public static NetSettings of(String nodeId) {

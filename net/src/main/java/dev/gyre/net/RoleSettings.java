@@ -10,9 +10,11 @@ import dev.gyre.core.security.ClientCredentials;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The settings of one node of an {@link Application}. Of the listed nodes, those of its role are its peers, and those that it calls are remote. */
 final class RoleSettings {
@@ -49,7 +51,7 @@ final class RoleSettings {
                         .map(tls -> tls.authorities().toString()),
                 variable -> Optional.ofNullable(System.getenv(variable)));
         var peers = new TreeMap<String, Address>();
-        var withRemotes = parser.options();
+        var withRemotes = parser.options().withUndeclared(undeclared(application, given));
         for (var node : given.peers().entrySet()) {
             var name = application.roleOf(node.getKey()).name();
             if (name.equals(role.name())) {
@@ -63,6 +65,16 @@ final class RoleSettings {
         settings = ofRole.http().map(at -> ofRole.httpAt(shifted(at, offset))).orElse(ofRole);
         var own = withRemotes;
         options = own.probes().map(at -> own.withProbes(shifted(at, offset))).orElse(own);
+    }
+
+    /** Returns the nodes of the other roles that this one does not call, whether the description or {@code --peers} names them. */
+    private Set<String> undeclared(Application application, NetSettings given) {
+        return Stream.concat(application.nodeIds().stream(), given.peers().keySet().stream())
+                .filter(id -> {
+                    var name = application.roleOf(id).name();
+                    return !name.equals(role.name()) && !role.callees().contains(name);
+                })
+                .collect(Collectors.toSet());
     }
 
     /** A node that knew too few of its peers could found a group of its own. */

@@ -4,17 +4,21 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.gyre.core.Event;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Principal;
 import dev.gyre.core.Service;
+import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.host.Application;
 import dev.gyre.core.host.LocalHost;
 import dev.gyre.core.host.LocalSettings;
 import dev.gyre.core.host.ServiceRole;
 import dev.gyre.core.simulation.Fault;
+import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.SimulatedRole;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.testsupport.EveryCommit;
@@ -30,6 +34,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -54,7 +59,7 @@ class ApplicationTest {
                 return;
             }
             if (path.isEmpty()) {
-                var sender = message.src().startsWith("c") ? "a client" : message.src();
+                var sender = network.principal().orElseThrow() instanceof Principal.Peer ? message.src() : "a client";
                 network.reply(message, new Msg.Seen(sender + " has reached one of " + node.nodeIds()));
                 return;
             }
@@ -103,18 +108,26 @@ class ApplicationTest {
         return outcomes;
     }
 
-    private static Set<Msg> onSockets(List<Step> script) {
-        var peers = CHAIN.nodeIds().stream()
+    private static String freeAddresses(Application application) {
+        return application.nodeIds().stream()
                 .map(id -> id + "=127.0.0.1:" + FreePorts.next())
                 .collect(joining(","));
+    }
+
+    private static NetNode<Msg, Void> launch(Application application, String id, String peers) {
+        var node = RoleSettings.ofOne(application, List.of("--node", id, "--peers", peers));
+        return NetNode.launch(node.settings(), node.options(), Msg.class, Hop::new);
+    }
+
+    private static Set<Msg> onSockets(List<Step> script) {
+        var peers = freeAddresses(CHAIN);
         var nodes = new HashMap<String, NetNode<Msg, Void>>();
         Consumer<String> toggle = id -> nodes.compute(id, (same, running) -> {
             if (running != null) {
                 running.close();
                 return null;
             }
-            var node = RoleSettings.ofOne(CHAIN, List.of("--node", id, "--peers", peers));
-            return NetNode.launch(node.settings(), node.options(), Msg.class, Hop::new);
+            return launch(CHAIN, id, peers);
         });
         try {
             CHAIN.nodeIds().forEach(toggle);
@@ -191,6 +204,68 @@ class ApplicationTest {
                     .isInstanceOf(Outcome.Unknown.class);
             assertThat(host.defects()).isOne();
         }
+    }
+
+    @Test
+    @EveryCommit
+    void undeclaredCallOfAProcessThrowsInsteadOfTimingOut() {
+        var node = RoleSettings.ofOne(
+                CHAIN,
+                List.of(
+                        "--node=front0",
+                        "--peers=front0=127.0.0.1:" + FreePorts.next() + ",middle0=127.0.0.1:" + FreePorts.next()));
+        var thrown = new CompletableFuture<Throwable>();
+        ServiceFactory<Msg, Void> caller = context -> (event, network) -> {
+            if (event instanceof Event.Received(var message)) {
+                thrown.complete(catchThrowable(() -> network.rpc("back0", message.payload(), HOP_TIMEOUT)));
+                network.reply(message, new Msg.Seen(""));
+            }
+        };
+        try (var front = NetNode.launch(node.settings(), node.options(), Msg.class, caller)) {
+            front.call(new Msg.Pass(List.of()), TIMEOUT).join().orThrow();
+        }
+
+        assertThat(thrown.join()).hasMessageContainingAll("front0", "back0", "ServiceRole.calling");
+    }
+
+    @Test
+    @EveryCommit
+    void rolesWhoseNamesBeginWithCAreNodesOnEveryHost() {
+        var cache = ServiceRole.of("cache", Msg.class, Hop::new).nodes(2);
+        var coordinator =
+                ServiceRole.of("coordinator", Msg.class, Hop::new).nodes(1).calling("cache");
+        var application = Application.of(coordinator, cache);
+        var request = new Msg.Pass(List.of("cache0", "cache1"));
+        var expected = new Msg.Seen("cache0 has reached one of [cache0, cache1]");
+
+        var peers = freeAddresses(application);
+        var nodes = application.nodeIds().stream()
+                .map(id -> launch(application, id, peers))
+                .toList();
+        try {
+            assertThat(nodes.getFirst().call(request, TIMEOUT).join().orThrow()).isEqualTo(expected);
+        } finally {
+            nodes.forEach(NetNode::close);
+        }
+        try (var host = LocalHost.of(application, LocalSettings.defaults())) {
+            host.startAll();
+            assertThat(host.client(Msg.class)
+                            .call("coordinator0", request, TIMEOUT)
+                            .join()
+                            .orThrow())
+                    .isEqualTo(expected);
+        }
+        // Only the messages between nodes have a latency.
+        Simulation.of(application, coordinator)
+                .nemesis()
+                .latency(Latency.constant(Duration.ofMillis(100)))
+                .run(1, run -> {
+                    var reply = run.client().call("coordinator0", request, TIMEOUT);
+                    run.after(
+                            Duration.ofMillis(399),
+                            () -> assertThat(reply.isDone()).isFalse());
+                    run.check(() -> assertThat(reply.outcome().orThrow()).isEqualTo(expected));
+                });
     }
 
     @Test

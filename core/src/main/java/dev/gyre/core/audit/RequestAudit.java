@@ -89,7 +89,7 @@ public final class RequestAudit {
                 .filter(request -> request.isAnswered)
                 .forEach(request -> lastAnswered.put(request.route, request.arrivedNanos));
         requests.forEach((id, request) -> {
-            if (IncomingMessage.isClientId(id.sender)) {
+            if (IncomingMessage.isReservedId(id.sender)) {
                 boolean isUnanswered =
                         !request.isAnswered && lastAnswered.getOrDefault(request.route, 0L) > request.arrivedNanos;
                 var example = isUnanswered

@@ -8,9 +8,24 @@ import java.util.OptionalLong;
  * demand.
  */
 public interface IncomingMessage {
-    /** Returns whether an id has the form of a client's. */
+    /** Returns whether an id has the form of a client's. It may also be that of a node, unless it is {@linkplain #isReservedId reserved}. */
     static boolean isClientId(String id) {
         return id.startsWith("c");
+    }
+
+    /**
+     * Returns whether an id is one that hosts give to clients, and that a node therefore cannot have: {@code c} with only digits after
+     * it, or a connection between roles.
+     */
+    static boolean isReservedId(String id) {
+        if (!isClientId(id)) {
+            return false;
+        }
+        int end = 1;
+        while (end < id.length() && Character.isDigit(id.charAt(end))) {
+            end++;
+        }
+        return end == id.length() || id.charAt(end) == '/';
     }
 
     /** Returns the id of the sender. */

@@ -2,6 +2,7 @@ package dev.gyre.core.explain;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.codec.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,6 +95,6 @@ public final class Transmission {
     }
 
     static boolean isClient(String id) {
-        return id.startsWith("c");
+        return IncomingMessage.isReservedId(id);
     }
 }

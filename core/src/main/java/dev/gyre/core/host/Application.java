@@ -97,7 +97,7 @@ public final class Application {
         try {
             var config = Configuration.of(Configuration.Kind.SERVER, flags);
             if (config.isHelp()) {
-                Help.printAndExit(usage() + "\n\n" + NodeConfig.help());
+                Help.printAndExit(help());
             }
             if (isAll == config.get(Setting.NODE).isPresent()) {
                 throw new IllegalArgumentException("give either --node, or all as the first argument.\n" + usage());
@@ -106,6 +106,10 @@ public final class Application {
             throw Help.exit(e);
         }
         Node.exitWith(host -> host.run(this, isAll, flags));
+    }
+
+    String help() {
+        return usage() + "\n\n" + Help.of(NodeConfig::applies);
     }
 
     private String usage() {

@@ -93,6 +93,11 @@ final class LocalTransport implements Transport {
     }
 
     @Override
+    public boolean knowsNode(String other) {
+        return remotes.containsKey(other);
+    }
+
+    @Override
     public void flushIfDue() {
         sleepers.wakeLate();
     }

@@ -58,7 +58,11 @@ public final class NodeConfig {
 
     /** Returns the help text that lists the host's flags. */
     public static String help() {
-        return Help.ofNode(setting -> setting.reader() != Setting.Reader.LOCAL_JOB);
+        return Help.ofNode(NodeConfig::applies);
+    }
+
+    static boolean applies(Setting setting) {
+        return setting.reader() != Setting.Reader.LOCAL_JOB;
     }
 
     /** Returns whether {@code --listen} is set, so that the node runs on the network. */

@@ -46,7 +46,7 @@ public final class ServiceRole<M, S> {
     /**
      * Returns a role with three nodes, which are named after it: {@code store0}, {@code store1} and {@code store2}.
      *
-     * @param name letters, digits, {@code -} and {@code _}. It must not start with {@code c}, which denotes a client on every host
+     * @param name letters, digits, {@code -} and {@code _}. It must not be {@code c} alone or with a number, which denotes a client
      * @param payloads the sealed interface of the service's payloads
      * @param factory creates the service, at every start of a node
      * @throws IllegalArgumentException if the name is not valid
@@ -71,10 +71,9 @@ public final class ServiceRole<M, S> {
                     "the name of a role must start with a letter, and have only letters, digits,"
                             + " - and _, but was \"" + name + "\"");
         }
-        if (IncomingMessage.isClientId(name)) {
-            throw new IllegalArgumentException(
-                    "the name of a role must not start with c, because such ids denote clients," + " but was \"" + name
-                            + "\". Choose another, or capitalize it");
+        if (IncomingMessage.isReservedId(name)) {
+            throw new IllegalArgumentException("a role cannot be named \"" + name
+                    + "\", because ids such as c1 denote clients; choose another name");
         }
         return name;
     }

@@ -30,7 +30,7 @@ final class AccessControl {
     private final List<String> nodeIds;
     private final PeerDirectory members;
 
-    /** Nodes whose ids look like those of clients. Hosts without a real network allow such ids. */
+    /** Nodes whose ids look like those of clients. */
     private final Set<String> clientLikeNodes;
 
     AccessControl(HostPort port, String nodeId, List<String> nodeIds, PeerDirectory members) {
@@ -45,7 +45,7 @@ final class AccessControl {
     /** Returns the sender of a message. */
     Principal principalOf(IncomingMessage message) {
         var principal = message.principal();
-        return !clientLikeNodes.isEmpty() && isTrustedAnonymous(principal) && clientLikeNodes.contains(message.src())
+        return isTrustedAnonymous(principal) && isKnownNode(message.src())
                 ? new Principal.Peer(message.src())
                 : principal;
     }
@@ -68,7 +68,11 @@ final class AccessControl {
 
     /** Returns whether an id belongs to a client. */
     boolean isClient(String id) {
-        return IncomingMessage.isClientId(id) && !clientLikeNodes.contains(id);
+        return IncomingMessage.isClientId(id) && !isKnownNode(id);
+    }
+
+    private boolean isKnownNode(String id) {
+        return clientLikeNodes.contains(id) || port.knowsNode(id);
     }
 
     /** Decides as much as the type of a message allows. */

@@ -100,6 +100,11 @@ public interface HostPort {
         return PeerDirectory.NONE;
     }
 
+    /** Returns whether the host knows that an id belongs to a node, such as one of another role, even if it looks like a client's. */
+    default boolean knowsNode(String id) {
+        return false;
+    }
+
     /** Recommends another node to a client, if the host and the client support that. */
     default void recommend(String client, String node) {}
 

@@ -7,7 +7,6 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.Request;
 import dev.gyre.core.Role;
 import dev.gyre.core.RpcError;
-import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.codec.MessageTooLarge;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.codec.ValueGate;
@@ -109,7 +108,7 @@ final class HostedServiceNetwork<M> implements Network<M>, Gate {
      * as another type, so it is not read back for them. For a client, a null is simply omitted.
      */
     private void admit(String dest, Object payload) {
-        if (!IncomingMessage.isClientId(dest)) {
+        if (!node.access.isClient(dest)) {
             boolean isEncoded = node.port.maxMessageBytes() < Integer.MAX_VALUE;
             ValueGate.admitMessage(payload, isEncoded && node.nodeIds.contains(dest));
         }

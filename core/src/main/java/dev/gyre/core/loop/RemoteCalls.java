@@ -7,7 +7,7 @@ import dev.gyre.core.codec.ErrorBody;
 import java.util.Optional;
 
 /**
- * The rules of a network for calls between roles, for the hosts that run all roles in one process.
+ * The rules of a network for calls between roles, which all hosts share.
  *
  * <p>On a network, the caller is a client, and its id is that of a connection: it changes when either side restarts, and is good only
  * for replies.

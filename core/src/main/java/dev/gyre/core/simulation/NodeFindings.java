@@ -86,7 +86,7 @@ final class NodeFindings {
                 kind.problem(node + (isMalformed ? " could not read" : " refused") + " a \"" + message.type()
                         + "\" message from " + sender + ": " + reason),
                 message.type(),
-                (isMalformed || isLost) && !IncomingMessage.isClientId(sender),
+                (isMalformed || isLost) && !IncomingMessage.isReservedId(sender),
                 null);
     }
 

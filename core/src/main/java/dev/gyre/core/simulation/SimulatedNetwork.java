@@ -3,6 +3,7 @@ package dev.gyre.core.simulation;
 import dev.gyre.core.Internal;
 import dev.gyre.core.audit.Resource;
 import dev.gyre.core.codec.ErrorBody;
+import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.harness.Dice;
 import dev.gyre.core.loop.RemoteCalls;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ import java.util.random.RandomGenerator;
  * A network on a {@link Timeline} that delays, drops, duplicates, reorders and holds back messages. This is a low-level class for
  * custom test harnesses. Scenarios need only its {@link Observer}.
  *
- * <p>Messages to and from clients, whose ids start with {@code c}, have no latency by default, because a client's own delay would
+ * <p>Messages to and from clients, whose ids are {@code c} and a number, have no latency by default, because a client's own delay would
  * hide anomalies in the order of operations. Random loss, duplication and reordering affect only messages between
  * {@linkplain #isNode nodes}, so clients and auxiliary services stay reachable.
  *
@@ -155,13 +156,13 @@ public final class SimulatedNetwork {
     }
 
     /**
-     * Returns whether {@code id} denotes a client, which is the case if it starts with {@code c}.
+     * Returns whether {@code id} denotes a client, as {@code c1} does. A simulation names all its clients itself.
      *
      * @hidden
      */
     @Internal
     public static boolean isClient(String id) {
-        return !id.isEmpty() && id.charAt(0) == 'c';
+        return IncomingMessage.isReservedId(id);
     }
 
     /**

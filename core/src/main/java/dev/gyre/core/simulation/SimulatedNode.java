@@ -1170,6 +1170,11 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         }
 
         @Override
+        public boolean knowsNode(String id) {
+            return !IncomingMessage.isReservedId(id);
+        }
+
+        @Override
         public <P> void send(String dest, OptionalLong msgId, OptionalLong inReplyTo, P payload, PayloadTypes<P> sent) {
             var receiver = RemoteCalls.receiver(identity.id, incarnations - 1L, dest, inReplyTo.isPresent());
             if (receiver.isEmpty()) {

@@ -63,7 +63,7 @@ public final class SimulatedRole<M, S> {
      * Returns a role with three nodes, which suffer all faults of their simulation. They are named after the role:
      * {@code store0}, {@code store1} and so on.
      *
-     * @param name letters, digits, {@code -} and {@code _}. It must not start with {@code c}, which denotes a client on every host
+     * @param name letters, digits, {@code -} and {@code _}. It must not be {@code c} alone or with a number, which denotes a client
      * @param payloads the sealed interface of the service's payloads
      * @param factory creates the service, at every start and restart of a node
      * @throws IllegalArgumentException if the name is not valid

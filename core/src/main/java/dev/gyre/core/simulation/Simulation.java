@@ -171,16 +171,7 @@ public final class Simulation<M, S> {
      * @since 0.6.0
      */
     public static <M, S> Simulation<M, S> of(Application application, ServiceRole<M, S> own) {
-        var others = application.roles().stream()
-                .filter(role -> !role.name().equals(own.name()))
-                .<SimulatedRole<?, ?>>map(SimulatedRole::of)
-                .toList();
-        if (others.size() == application.roles().size()) {
-            throw new IllegalArgumentException(own.name() + " is none of the roles " + application.roles());
-        }
-        var simulation = of(SimulatedRole.of(own));
-        simulation.roles = new Roles(simulation.roles.own(), others, Optional.of(application));
-        return simulation;
+        return of(own.payloads(), own.factory()).running(application, own);
     }
 
     /**
@@ -215,7 +206,7 @@ public final class Simulation<M, S> {
      * {@code nodeIds()}, and of the generated faults only {@code services} affects its links. A
      * {@linkplain SimulatedRole#stub stub} suffers more.
      *
-     * @param id the id under which the service is reached; it must not start with {@code c}, or with {@code n} and a
+     * @param id the id under which the service is reached; it must not start with {@code c} or {@code n} and a
      *     digit, because those denote clients and nodes
      */
     public <P, T> Simulation<M, S> with(String id, Class<P> servicePayloads, ServiceFactory<P, T> serviceFactory) {
@@ -662,6 +653,27 @@ public final class Simulation<M, S> {
         other.nodeIds = Optional.of(role.nodeIds());
         other.arguments = role.nodeArguments();
         return other.thorough();
+    }
+
+    /**
+     * Returns a new simulation with the same settings that runs all roles of an application, as {@link #of(Application, ServiceRole)}
+     * describes. They replace any earlier roles. This simulation is not modified.
+     *
+     * @param own the role of the simulation's own nodes, usually the one that clients call
+     * @throws IllegalArgumentException if the application has no role of that name
+     * @since 0.6.0
+     */
+    public <N, T> Simulation<N, T> running(Application application, ServiceRole<N, T> own) {
+        var others = application.roles().stream()
+                .filter(role -> !role.name().equals(own.name()))
+                .<SimulatedRole<?, ?>>map(SimulatedRole::of)
+                .toList();
+        if (others.size() == application.roles().size()) {
+            throw new IllegalArgumentException(own.name() + " is none of the roles " + application.roles());
+        }
+        var simulation = running(SimulatedRole.of(own));
+        simulation.roles = new Roles(simulation.roles.own(), others, Optional.of(application));
+        return simulation;
     }
 
     /** Returns a new simulation with the same settings that runs another service. This simulation is not modified. */

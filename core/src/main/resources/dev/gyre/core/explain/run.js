@@ -1,6 +1,6 @@
 // The recorded run, as PageData.java writes it, and the questions that the page asks about it.
 
-const isClient = id => id.startsWith('c');
+const isClient = id => /^c\d*(\/|$)/.test(id);
 
 class Run {
   constructor(data) {

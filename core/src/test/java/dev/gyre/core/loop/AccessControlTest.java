@@ -224,6 +224,8 @@ class AccessControlTest {
         start(Declared.class, context -> {});
         assertThat(sendById("c1", "gossip")).startsWith("403");
         assertThat(sendById("core", "gossip")).isEqualTo("ok");
+        assertThat(sendById("cache0", "knock")).isEqualTo("ok");
+        assertThat(sendById("cache1", "knock")).startsWith("403");
         assertThat(sendById("n3", "put")).startsWith("403");
         assertThat(sendById("app", "put")).isEqualTo("ok");
         assertThat(sendById("app", "gossip")).startsWith("403");

@@ -45,6 +45,11 @@ final class RecordingPort implements HostPort {
     }
 
     @Override
+    public boolean knowsNode(String id) {
+        return id.equals("cache0");
+    }
+
+    @Override
     public Authorizer authorizer() {
         return authorizer;
     }

@@ -267,7 +267,7 @@ class RolesTest {
     @Test
     void mistakesInRolesAreRefused() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> SimulatedRole.of("cache", Store.class, StoreNode::new))
+                .isThrownBy(() -> SimulatedRole.of("c", Store.class, StoreNode::new))
                 .withMessageContaining("denote clients");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Simulation.of(gateways).with(stores).with(stores))

@@ -41,7 +41,8 @@ final class ChallengeCommand extends Subcommand {
     @Option(
             names = "--bin",
             paramLabel = "FILE",
-            description = "The node executable or, with --simulate, the name of an example node. Default: the example node for the challenge.")
+            description =
+                    "The node executable or, with --simulate, the name of an example node. Default: the example node for the challenge.")
     private @Nullable Path bin;
 
     @Mixin
@@ -49,17 +50,22 @@ final class ChallengeCommand extends Subcommand {
 
     @Option(
             names = "--simulate",
-            description = "Run the tests in virtual time, as maelstrom simulate --no-variation does, so that the figures"
-                    + " do not depend on the load of this machine.")
+            description =
+                    "Run the tests in virtual time, as maelstrom simulate --no-variation does, so that the figures"
+                            + " do not depend on the load of this machine.")
     private boolean simulates;
 
     @Option(
             names = "--seeds",
             paramLabel = "N",
-            description = "With --simulate, the number of seeds for each test. The worst is scored. Default: " + DEFAULT_SEEDS + ".")
+            description = "With --simulate, the number of seeds for each test. The worst is scored. Default: "
+                    + DEFAULT_SEEDS + ".")
     private @Nullable Integer seeds;
 
-    @Option(names = "--seed", paramLabel = "NUMBER", description = "The seed, as for maelstrom test. Default: random, or 1 with --simulate.")
+    @Option(
+            names = "--seed",
+            paramLabel = "NUMBER",
+            description = "The seed, as for maelstrom test. Default: random, or 1 with --simulate.")
     private @Nullable Long seed;
 
     @Option(
@@ -126,7 +132,8 @@ final class ChallengeCommand extends Subcommand {
         new CommandLine(test).parseArgs(arguments.toArray(String[]::new));
         test.check();
         console.note(heading + ": maelstrom test " + String.join(" ", arguments));
-        var results = test.runOnce(Optional.ofNullable(seed).orElseGet(DefaultSeedSource::seed)).results();
+        var results = test.runOnce(Optional.ofNullable(seed).orElseGet(DefaultSeedSource::seed))
+                .results();
         if (results.validity() != Validity.VALID) {
             results.sentences().forEach(console::print);
         }

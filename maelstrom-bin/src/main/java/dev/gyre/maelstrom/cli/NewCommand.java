@@ -10,11 +10,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code maelstrom new}: writes a Maven project with a node for a workload or a challenge. */
+/** {@code maelstrom new}: writes a Maven project with a node for a workload or a challenge, or with a system of roles. */
 @Command(
         name = "new",
-        description = "Writes a Maven project with a node that passes a workload, a simulation test, and a script"
-                + " that starts the node under this workbench or under Maelstrom.",
+        description =
+                "Writes a Maven project with a node that passes a workload, a simulation test, and a script"
+                        + " that starts the node under this workbench or under Maelstrom. With --roles, writes a system of several roles instead.",
         footer = {"", "Example: maelstrom new my-node -w broadcast"})
 final class NewCommand extends Subcommand {
     /** The names that Maven accepts as an artifact id, and that a shell does not mistake for a flag. */
@@ -40,6 +41,12 @@ final class NewCommand extends Subcommand {
                     + " 5c, or 6a to 6c.")
     private @Nullable String challenge;
 
+    @Option(
+            names = "--roles",
+            description =
+                    "Write a system of several roles instead of one node: gateways that call replicated stores, described once as an Application.")
+    private boolean hasRoles;
+
     NewCommand(Console console, Path store) {
         super(console, store);
     }
@@ -54,10 +61,8 @@ final class NewCommand extends Subcommand {
         } catch (IOException e) {
             throw new UsageError("cannot write the project to " + folder + ": " + e + "; choose another folder");
         }
-        console.print("Created " + folder + " with a node for " + project.workload() + ": "
-                + project.template().summary() + ".");
-        console.print("  " + project.nodeFile());
-        console.print("  " + project.testFile());
+        console.print("Created " + folder + " with " + project.summary() + ".");
+        project.sourceFiles().forEach(file -> console.print("  " + file));
         console.print("");
         if (repository.isPresent()) {
             console.print("If your Maven has a mirror of all repositories, first run mvn -Pinstall in "
@@ -72,9 +77,7 @@ final class NewCommand extends Subcommand {
             console.print("  export JAVA_HOME=" + ReplayCommand.quoted(jdk) + "  # or any other JDK from 21 on");
         }
         console.print("  mvn test");
-        console.print("  " + project.testCommand());
-        console.print("  " + project.simulateCommand());
-        project.challengeCommand().ifPresent(command -> console.print("  " + command));
+        project.commands().forEach(command -> console.print("  " + command));
         return 0;
     }
 
@@ -86,6 +89,12 @@ final class NewCommand extends Subcommand {
     }
 
     private NewProject project() {
+        if (hasRoles) {
+            if (workload != null || challenge != null) {
+                throw new UsageError("--roles writes a key-value store; remove --workload and --challenge");
+            }
+            return NewProject.ofRoles(name());
+        }
         if (challenge == null) {
             return NewProject.forWorkload(name(), workload == null ? "echo" : workload);
         }

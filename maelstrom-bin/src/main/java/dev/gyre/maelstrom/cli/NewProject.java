@@ -7,11 +7,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * The files of a Maven project with a node, its simulation test and a launcher.
+ * The files of a Maven project with a node or a system of roles, its simulation test and a launcher.
  *
  * @param name the Maven artifact id
  * @param challenge the id of the challenge that the project is for
@@ -19,6 +22,8 @@ import java.util.SequencedMap;
 record NewProject(String name, String workload, NodeTemplate template, Optional<String> challenge) {
     private static final String LAUNCHER = "run";
     private static final String PACKAGE = "app";
+    private static final String START_ALL =
+            "./" + LAUNCHER + " all --data-dir data --cluster-state new --http localhost:8080";
 
     /** Returns the project for a workload, or throws a {@link UsageError} if there is no such workload. */
     static NewProject forWorkload(String name, String workload) {
@@ -33,14 +38,40 @@ record NewProject(String name, String workload, NodeTemplate template, Optional<
         return new NewProject(name, challenge.workload(), challenge.template(), Optional.of(id));
     }
 
-    /** Returns the path of the node's source, relative to the project. */
-    String nodeFile() {
-        return "src/main/java/" + PACKAGE + "/" + template.className() + ".java";
+    /** Returns the project of a system of several roles. */
+    static NewProject ofRoles(String name) {
+        return new NewProject(name, "lin-kv", NodeTemplate.ROLES, Optional.empty());
     }
 
-    /** Returns the path of the test's source, relative to the project. */
-    String testFile() {
+    private boolean hasRoles() {
+        return template == NodeTemplate.ROLES;
+    }
+
+    /** Returns a phrase that says what the project contains. */
+    String summary() {
+        return (hasRoles() ? "a system of several roles" : "a node for " + workload) + ": " + template.summary();
+    }
+
+    /** Returns the paths of the sources, relative to the project. */
+    List<String> sourceFiles() {
+        return Stream.concat(template.classNames().stream().map(NewProject::mainFile), Stream.of(testFile()))
+                .toList();
+    }
+
+    private static String mainFile(String className) {
+        return "src/main/java/" + PACKAGE + "/" + className + ".java";
+    }
+
+    private String testFile() {
         return "src/test/java/" + PACKAGE + "/" + template.className() + "Test.java";
+    }
+
+    /** Returns the commands to try after the build. */
+    List<String> commands() {
+        return hasRoles()
+                ? List.of(START_ALL)
+                : Stream.concat(Stream.of(testCommand(), simulateCommand()), challengeCommand().stream())
+                        .toList();
     }
 
     /** Returns the command that tests the node as processes. Maelstrom's {@code lin-kv} needs two workers per node. */
@@ -56,7 +87,7 @@ record NewProject(String name, String workload, NodeTemplate template, Optional<
     }
 
     /** Returns the command that scores the node, if the project is for a challenge. */
-    Optional<String> challengeCommand() {
+    private Optional<String> challengeCommand() {
         return challenge.map(id -> "maelstrom challenge " + id + " --bin ./" + LAUNCHER);
     }
 
@@ -89,9 +120,11 @@ record NewProject(String name, String workload, NodeTemplate template, Optional<
                                 "@REPOSITORIES@",
                                 repository.map(NewProject::repositories).orElse("")));
         files.put(LAUNCHER, filledIn(LAUNCHER));
-        files.put("README.md", filledIn("README.md"));
+        files.put("README.md", filledIn(hasRoles() ? "README-roles.md" : "README.md"));
         files.put(".gitignore", filledIn("gitignore"));
-        files.put(nodeFile(), source(template.className()));
+        for (var className : template.classNames()) {
+            files.put(mainFile(className), source(className));
+        }
         files.put(testFile(), source(template.className() + "Test"));
         return files;
     }
@@ -112,13 +145,30 @@ record NewProject(String name, String workload, NodeTemplate template, Optional<
                 """.formatted(path.replace("&", "&amp;").replace("<", "&lt;"));
     }
 
+    private String libraries() {
+        return template.libraries().stream()
+                .map("""
+                        <dependency>
+                          <groupId>dev.gyre</groupId>
+                          <artifactId>%s</artifactId>
+                          <version>${gyre.version}</version>
+                        </dependency>
+                        """::formatted)
+                .collect(Collectors.joining())
+                .indent(4)
+                .stripTrailing();
+    }
+
     private String filledIn(String file) throws IOException {
         var scoring = challengeCommand().map(command -> "\nRun and score the challenge:\n\n    " + command + "\n");
         return resource("/project/" + file)
+                .replace("@REQUIREMENTS@", resource("/project/requirements.md"))
                 .replace("@NAME@", name)
                 .replace("@VERSION@", Version.read())
                 .replace("@WORKLOAD@", workload)
-                .replace("@LIBRARY@", template.library())
+                .replace("@LIBRARIES@", libraries())
+                .replace("@PROFILE@", hasRoles() ? "server" : "short")
+                .replace("@START@", START_ALL)
                 .replace("@CLASS@", mainClass())
                 .replace("@SIMPLE_CLASS@", template.className())
                 .replace("@SUMMARY@", template.summary())

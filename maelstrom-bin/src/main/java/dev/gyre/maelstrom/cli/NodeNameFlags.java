@@ -1,6 +1,5 @@
 package dev.gyre.maelstrom.cli;
 
-import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.workloads.engine.BuiltInServices;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,7 +102,7 @@ final class NodeNameFlags {
         }
         boolean isService =
                 BuiltInServices.ALL.stream().anyMatch(service -> service.id().equals(name));
-        if (SimulatedNetwork.isClient(name) || isService) {
+        if (name.startsWith("c") || isService) { // a node in another language knows its clients only by that letter
             throw new UsageError("a node cannot be called " + name + ": "
                     + (isService ? "a service has this name" : "names that start with c are reserved for clients")
                     + "; try n1");

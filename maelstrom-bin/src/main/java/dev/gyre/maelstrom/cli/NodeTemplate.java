@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * The nodes that {@code maelstrom new} can write. Their sources are in {@code src/test/java/dev/gyre/templates}, which
  * the build compiles and tests, and also packs as resources. Those that list no workload are selected by a
- * {@link Challenge}.
+ * {@link Challenge}, or by {@code --roles}.
  */
 // The list is unmodifiable, but Error Prone cannot see that from its type.
 @SuppressWarnings("ImmutableEnumChecker")
@@ -33,7 +33,8 @@ enum NodeTemplate {
     KV_COUNTER("kvcounter", "CounterNode", State.NONE, "it stores a counter in seq-kv"),
     OWNED_LOGS("ownedlogs", "LogNode", State.IN_MEMORY, "it keeps all logs on the first node"),
     AVAILABLE_REGISTERS(
-            "availabletxn", "TxnNode", State.IN_MEMORY, "it commits transactions locally and replicates them later");
+            "availabletxn", "TxnNode", State.IN_MEMORY, "it commits transactions locally and replicates them later"),
+    ROLES("linkv", "KvApplication", State.ON_RAFT, "stateless gateways call stores that replicate a map with Raft");
 
     /** Where a node keeps its state. */
     private enum State {
@@ -73,9 +74,14 @@ enum NodeTemplate {
         return "dev.gyre.templates." + folder;
     }
 
-    /** Returns the simple name of the node's class. */
+    /** Returns the simple name of the main class. */
     String className() {
         return className;
+    }
+
+    /** Returns the simple names of all classes except the test, with the main class first. */
+    List<String> classNames() {
+        return this == ROLES ? List.of(className, "Gateway", KV.className) : List.of(className);
     }
 
     /** Returns a clause that says how the node works and what it does not tolerate. */
@@ -83,9 +89,10 @@ enum NodeTemplate {
         return state == State.IN_MEMORY ? summary + ", in memory, so it tolerates partitions but not crashes" : summary;
     }
 
-    /** Returns the artifact that the node needs. */
-    String library() {
-        return state == State.ON_RAFT ? "gyre-raft" : "gyre-core";
+    /** Returns the artifacts that the node needs. */
+    List<String> libraries() {
+        var library = state == State.ON_RAFT ? "gyre-raft" : "gyre-core";
+        return this == ROLES ? List.of(library, "gyre-net") : List.of(library);
     }
 
     /** Returns the flags that select a workload, with the guarantee that the node gives. */

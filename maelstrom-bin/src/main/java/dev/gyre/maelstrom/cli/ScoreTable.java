@@ -21,8 +21,7 @@ final class ScoreTable {
         for (var mark : stage.marks()) {
             Optional<Double> figure = score.figures().apply(mark.figure());
             boolean met = figure.isPresent() && figure.get() < mark.limit();
-            var unmet =
-                    figure.isEmpty() && score.validity() == Validity.UNKNOWN ? Validity.UNKNOWN : Validity.INVALID;
+            var unmet = figure.isEmpty() && score.validity() == Validity.UNKNOWN ? Validity.UNKNOWN : Validity.INVALID;
             row(
                     stage,
                     mark.figure().label(),

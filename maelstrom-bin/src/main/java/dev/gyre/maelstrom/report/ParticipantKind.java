@@ -1,5 +1,6 @@
 package dev.gyre.maelstrom.report;
 
+import dev.gyre.core.simulation.SimulatedNetwork;
 import java.util.Locale;
 import java.util.Set;
 
@@ -11,9 +12,9 @@ enum ParticipantKind {
 
     private static final Set<String> SERVICES = Set.of("lin-kv", "seq-kv", "lww-kv", "lin-tso");
 
-    /** Classifies an id. As in Maelstrom, ids that start with c belong to clients. */
+    /** Classifies an id. */
     static ParticipantKind of(String id) {
-        if (id.startsWith("c")) {
+        if (SimulatedNetwork.isClient(id)) {
             return CLIENT;
         }
         return SERVICES.contains(id) ? SERVICE : NODE;

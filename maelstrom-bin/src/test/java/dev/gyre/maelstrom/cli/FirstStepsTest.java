@@ -81,7 +81,9 @@ class FirstStepsTest {
                 var flags =
                         String.join(" ", stage.arguments()).replace("--rate 1000", "--rate " + Effort.scale(100, 1000));
                 score.add(
-                        stage, Score.of(runs.computeIfAbsent(flags + " --bin " + challenge.template(), it -> run(it, node, 1))));
+                        stage,
+                        Score.of(runs.computeIfAbsent(
+                                flags + " --bin " + challenge.template(), it -> run(it, node, 1))));
             }
             assertThat(score.validity()).as("%s%n%s", challenge.id(), score).isEqualTo(Validity.VALID);
         }

@@ -11,8 +11,11 @@ import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.regex.Pattern;
+import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,7 +34,7 @@ class NewCommandTest extends CommandLineTest {
         assertThat(command("new FOLDER/my-node -w " + workload)).as(err()).isZero();
         var project = NewProject.forWorkload("my-node", workload);
         var template = project.template();
-        for (var file : new String[] {project.nodeFile(), project.testFile()}) {
+        for (var file : project.sourceFiles()) {
             assertThat(folder().resolve("my-node").resolve(file))
                     .content()
                     .startsWith("package app;")
@@ -57,6 +60,32 @@ class NewCommandTest extends CommandLineTest {
         assertThat(folder().resolve("my-node/src/main/java/app/TxnNode.java"))
                 .content()
                 .doesNotContain("dev.gyre.raft");
+    }
+
+    @Test
+    @EveryCommit
+    void systemOfRolesCompilesAndHasTheLibrariesOfAServer() {
+        assertThat(command("new FOLDER/shop --roles")).as(err()).isZero();
+
+        var project = folder().resolve("shop");
+        assertThat(out()).contains("./run all");
+        assertThat(project.resolve("README.md")).content().contains("./run all").doesNotContainPattern("@[A-Z_]+@");
+        assertThat(project.resolve("pom.xml"))
+                .content()
+                .contains("gyre-raft", "gyre-net", "StartScripts server app.KvApplication");
+        var arguments = new ArrayList<>(List.of(
+                "-proc:none",
+                "-d",
+                project.resolve("classes").toString(),
+                "-cp",
+                System.getProperty("java.class.path")));
+        NewProject.ofRoles("shop")
+                .sourceFiles()
+                .forEach(file -> arguments.add(project.resolve(file).toString()));
+        assertThat(ToolProvider.findFirst("javac")
+                        .orElseThrow()
+                        .run(System.out, System.err, arguments.toArray(String[]::new)))
+                .isZero();
     }
 
     @Test
@@ -153,6 +182,7 @@ class NewCommandTest extends CommandLineTest {
             FOLDER/node -w brodcast   | unknown workload "brodcast"
             FOLDER/n --challenge 7    | unknown challenge "7"
             FOLDER/n --challenge 1 -w echo | --workload and --challenge
+            FOLDER/n --roles -w echo  | remove --workload
             FOLDER/used               | already exists and is not empty
             FOLDER/used/notes         | already exists and is not a folder
             FOLDER/used/notes/node    | cannot write the project to

@@ -40,7 +40,8 @@ class SimulateCommandTest extends CommandLineTest {
     @Test
     @EveryCommit
     void passingSweepPrintsItsMessagesPerOperationAndItsLatencies() {
-        assertThat(command("simulate -w lin-kv --bin lin-kv-proxy --node-count 2 --time-limit 4 --latency 10 --seeds 2"))
+        assertThat(command(
+                        "simulate -w lin-kv --bin lin-kv-proxy --node-count 2 --time-limit 4 --latency 10 --seeds 2"))
                 .as(out())
                 .isZero();
 

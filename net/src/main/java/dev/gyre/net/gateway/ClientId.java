@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param name the {@code src} of the client's requests, which is also the {@code dest} of messages to it
  */
 public record ClientId(String name, long connection, String node) {
-    /** The name of a client that gives none. Every client name begins with it, and no node id does. */
+    /** The name of a client that gives none. Every client name begins with it. */
     static final String DEFAULT_NAME = "c";
 
     private static final int MAX_LENGTH = 100;

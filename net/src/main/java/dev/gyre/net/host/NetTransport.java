@@ -126,6 +126,11 @@ final class NetTransport implements Transport {
     }
 
     @Override
+    public boolean knowsNode(String id) {
+        return remotes.includes(id);
+    }
+
+    @Override
     public void recommend(String client, String node) {
         clientOf(client).ifPresent(id -> replies.redirect(id, node));
     }

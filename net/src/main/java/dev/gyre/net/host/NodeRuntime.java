@@ -89,7 +89,7 @@ public final class NodeRuntime<M, S> {
     private NodeRuntime(
             NetSettings settings,
             NetOptions options,
-            Map<String, RemoteNodes.Remote> remotes,
+            RemoteNodes.Directory remotes,
             PayloadTypes<M> types,
             ServiceFactory<M, S> factory) {
         this.settings = settings;
@@ -116,11 +116,11 @@ public final class NodeRuntime<M, S> {
     public static <M, S> NodeRuntime<M, S> start(
             NetSettings settings,
             NetOptions options,
-            Map<String, RemoteNodes.Remote> remotes,
+            RemoteNodes.Directory remotes,
             PayloadTypes<M> types,
             ServiceFactory<M, S> factory) {
         for (var id : nodeIds(settings)) {
-            if (remotes.containsKey(id)) {
+            if (remotes.callable().containsKey(id)) {
                 throw new IllegalArgumentException(id + " is both a node of this cluster and a remote node:"
                         + " remove it from the remotes, or give the remote node another id there");
             }

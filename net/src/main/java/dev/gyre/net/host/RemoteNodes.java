@@ -6,6 +6,7 @@ import dev.gyre.core.codec.ErrorBody;
 import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.codec.MalformedPayload;
 import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.core.loop.RemoteCalls;
 import dev.gyre.net.Address;
 import dev.gyre.net.NetClientOptions;
 import dev.gyre.net.channel.NodeInbox;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * The nodes of other clusters that a service may call. The node connects to each as an ordinary client, so it has only the
@@ -31,30 +33,36 @@ public final class RemoteNodes implements AutoCloseable {
     /** The way to one node. */
     public record Remote(Address address, NetClientOptions options) {}
 
+    /**
+     * The nodes outside the cluster.
+     *
+     * @param undeclared the nodes of the same application that this node's role does not call
+     */
+    public record Directory(Map<String, Remote> callable, Set<String> undeclared) {}
+
     private record Key(String id, Class<?> protocol) {}
 
     private final String nodeId;
     private final Map<String, Remote> remotes;
+    private final Set<String> undeclared;
     private final NodeInbox inbox;
     private final Map<Key, CallDispatcher<?>> clients = new HashMap<>();
     private final Map<String, Binding> bindings = new HashMap<>();
 
-    RemoteNodes(String nodeId, Map<String, Remote> remotes, NodeInbox inbox) {
+    RemoteNodes(String nodeId, Directory directory, NodeInbox inbox) {
         this.nodeId = nodeId;
-        this.remotes = remotes;
+        this.remotes = directory.callable();
+        this.undeclared = directory.undeclared();
         this.inbox = inbox;
     }
 
     boolean includes(String id) {
-        return !remotes.isEmpty() && remotes.containsKey(id);
+        return (!remotes.isEmpty() && remotes.containsKey(id)) || undeclared.contains(id);
     }
 
     /** Sends a request once, and puts its outcome into the inbox. */
     <M> void send(String dest, OptionalLong msgId, M payload, PayloadTypes<M> types) {
-        if (msgId.isEmpty()) {
-            throw new IllegalArgumentException(
-                    dest + " is a remote node, which " + nodeId + " can only call: use rpc instead of send");
-        }
+        RemoteCalls.requireCall(nodeId, dest, msgId.isPresent(), !undeclared.contains(dest));
         var binding = bindings.computeIfAbsent(dest, absent -> Binding.of(Optional.empty(), ""));
         var unused = clientOf(dest, types).startOnce(binding, payload, MAX_WAIT).thenAccept(outcome -> {
             Object body = switch (outcome) {

@@ -1,5 +1,6 @@
 package dev.gyre.net.peer;
 
+import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.net.channel.Channels;
 import dev.gyre.net.channel.ConnectionLog;
 import dev.gyre.net.channel.ConnectionSlots;
@@ -49,8 +50,8 @@ public final class PeerEndpoint implements Endpoint {
         if (hello.node().equals(own.node())) {
             throw new Hello.Refused("both ends of the connection have the node id " + hello.node());
         }
-        if (hello.node().startsWith("c")) {
-            throw new Hello.Refused("the node id " + hello.node() + " begins with c, which is reserved for clients");
+        if (IncomingMessage.isReservedId(hello.node())) {
+            throw new Hello.Refused("the node id " + hello.node() + " is reserved for clients");
         }
         if (!slot.admitPeer()) {
             throw new Hello.Refused("too many peers are connected to " + own.node()

@@ -79,7 +79,7 @@ class HostileConnectionsTest {
     @Test
     void nodeWithTheIdOfAClientIsRefused() throws Exception {
         try (var stranger = new LineClient(node.address())) {
-            assertThat(stranger.ask(HELLO.strip().replace("n9", "c0"))).contains("refused", "begins with c");
+            assertThat(stranger.ask(HELLO.strip().replace("n9", "c0"))).contains("refused", "reserved for clients");
         }
     }
 

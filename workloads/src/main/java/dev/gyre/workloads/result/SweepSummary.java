@@ -249,7 +249,10 @@ public final class SweepSummary {
             figures.forEach((figure, values) -> lines.add(String.format(
                     Locale.ROOT,
                     "  %-26s %9.2f %10.2f %10.2f",
-                    figure.label(), values.getMin(), values.getAverage(), values.getMax())));
+                    figure.label(),
+                    values.getMin(),
+                    values.getAverage(),
+                    values.getMax())));
         }
         if (!faults.isEmpty()) {
             lines.add("");

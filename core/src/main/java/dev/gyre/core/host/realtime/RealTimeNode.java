@@ -365,6 +365,11 @@ public final class RealTimeNode implements AutoCloseable {
         }
 
         @Override
+        public boolean knowsNode(String id) {
+            return transport.knowsNode(id);
+        }
+
+        @Override
         public boolean authenticatesClients() {
             return transport.authenticatesClients();
         }

@@ -67,6 +67,11 @@ public interface Transport {
         return PeerDirectory.NONE;
     }
 
+    /** See {@link HostPort#knowsNode}. */
+    default boolean knowsNode(String id) {
+        return false;
+    }
+
     /** See {@link HostPort#recommend}. */
     default void recommend(String client, String node) {}
 
