@@ -141,8 +141,16 @@ public final class Workload extends SimulatedWorkload {
             }
         }
         var phases = cluster.phases();
+        var nodes = new TestSpec.Cluster(
+                cluster.nodes(),
+                cluster.application(),
+                Topology.GRID,
+                drawn -> cluster.latency().orElse(drawn),
+                cluster.latency().isPresent(),
+                cluster.faults(),
+                Optional.empty());
         if (phases.healsOnlyMajority()
-                && cluster.nodes().filter(nodes -> nodes.size() < 3).isPresent()) {
+                && nodes.largestRole().filter(size -> size < 3).isPresent()) {
             throw new IllegalStateException(
                     "healMajorityFirst needs at least 3 nodes, so that a majority can spare one");
         }
@@ -155,13 +163,7 @@ public final class Workload extends SimulatedWorkload {
                 false);
         var spec = new TestSpec(
                 name,
-                new TestSpec.Cluster(
-                        cluster.nodes(),
-                        Topology.GRID,
-                        drawn -> cluster.latency().orElse(drawn),
-                        cluster.latency().isPresent(),
-                        cluster.faults(),
-                        Optional.empty()),
+                nodes,
                 new TestSpec.Load(load.workers(), load.rate(), phases.chaos(), load.keys()),
                 new TestSpec.Checks(models, availability, phases.settle(), conditions));
         return new WorkloadSubject(spec, cluster);

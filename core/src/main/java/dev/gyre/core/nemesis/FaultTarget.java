@@ -8,12 +8,24 @@ import java.util.Optional;
 
 /** The target of faults: the cluster and its network. */
 public interface FaultTarget {
+    /** A smaller role is not taken for a replicated one. */
+    int QUORUM_GROUP_MIN = 3;
+
     /** Returns the ids of all nodes; there is at least one. */
     List<String> nodes();
 
+    /** Returns the nodes of each role, beginning with the one that clients call. */
+    default List<List<String>> clusters() {
+        return List.of(nodes());
+    }
+
     /** Returns the sets of nodes of which each needs a working majority to serve. */
     default List<List<String>> quorumGroups() {
-        return List.of(nodes());
+        var clusters = clusters();
+        var large = clusters.stream()
+                .filter(group -> group.size() >= QUORUM_GROUP_MIN)
+                .toList();
+        return large.isEmpty() ? List.of(clusters.getFirst()) : large;
     }
 
     /** Returns the nodes whose role does not allow a fault. */

@@ -221,7 +221,10 @@ public final class Nemesis {
      * Takes a minority of the nodes out of service for the rest of the run, and returns them. Call after {@link #stop}.
      */
     public List<String> abandonMinority(RandomGenerator random) {
-        var minority = Minority.draw(target.nodes(), target.activity().leader(), random);
+        var minority = target.quorumGroups().stream()
+                .flatMap(group ->
+                        Minority.draw(group, target.activity().leader().filter(group::contains), random).stream())
+                .toList();
         audit.faultBegan("lasting-outage", Resource.NODES);
         for (var node : minority) {
             var outages = target.simulated(node).isPresent() ? List.of(Outage.values()) : OutageFault.ANYWHERE;

@@ -2,6 +2,7 @@ package dev.gyre.core.search;
 
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.audit.FindingRules;
+import dev.gyre.core.host.Application;
 import dev.gyre.core.simulation.Invariants;
 import dev.gyre.core.simulation.Latency;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.function.LongFunction;
 /**
  * The settings of a {@code Simulation} that apply to a workload. Each seed draws those that are empty.
  *
+ * @param application the application of which the nodes are one role, if there is one
  * @param findingRules the findings that the test allows or forbids
  * @param report publishes the result of a sweep that has passed
  * @param beforeEachRun must be called with the seed before the nodes of each run start
@@ -24,6 +26,7 @@ public record ClusterSpec<M, S>(
         List<String> arguments,
         List<Invariants<?>> invariants,
         Optional<List<String>> nodes,
+        Optional<Application> application,
         Optional<Latency> latency,
         FaultSelection faults,
         Phases phases,

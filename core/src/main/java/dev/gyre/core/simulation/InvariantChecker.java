@@ -88,11 +88,6 @@ final class InvariantChecker {
         return active;
     }
 
-    /** Checks a node of the cluster that has {@linkplain SimulatedNode.Watcher#stepped taken a step}. */
-    Optional<BrokenInvariant> check(SimulatedNode<?, ?> node) {
-        return check("", node);
-    }
-
     /**
      * Checks a node that has taken a step.
      *

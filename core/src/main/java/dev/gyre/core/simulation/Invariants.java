@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -84,12 +85,12 @@ public final class Invariants<T> {
 
     /**
      * Returns the function that checks a node after each of its steps in one run, against the given invariants and
-     * those that its service declares.
+     * those that its service declares. It also takes the name of the node's role, which is empty without roles.
      *
      * @hidden
      */
     @Internal
-    public static Function<SimulatedNode<?, ?>, Optional<BrokenInvariant>> checker(
+    public static BiFunction<String, SimulatedNode<?, ?>, Optional<BrokenInvariant>> checker(
             Timeline timeline, List<Invariants<?>> given) {
         return new InvariantChecker(timeline, given, true)::check;
     }

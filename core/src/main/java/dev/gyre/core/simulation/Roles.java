@@ -64,6 +64,12 @@ record Roles(Optional<SimulatedRole<?, ?>> own, List<SimulatedRole<?, ?>> others
         return own.isEmpty() && others.isEmpty();
     }
 
+    /** Returns whether the roles are exactly those of the application, or there are none. */
+    boolean isAsDescribed() {
+        var described = application.map(Application::roles).orElse(List.of());
+        return all().count() == described.size() && all().allMatch(role -> role.isPlainAmong(described));
+    }
+
     boolean isOwn(SimulatedRole<?, ?> role) {
         return own.filter(it -> it.name().equals(role.name())).isPresent();
     }

@@ -20,9 +20,6 @@ import java.util.stream.Stream;
 
 /** The nodes and the network of one run, and the faults that act on them. Not thread-safe. */
 final class SimulatedCluster implements FaultTarget {
-    /** A smaller role is not taken for a replicated one. */
-    static final int QUORUM_GROUP_MIN = 3;
-
     private final Simulation<?, ?> simulation;
     private final RandomStreams streams;
     private final RunLog log;
@@ -99,7 +96,6 @@ final class SimulatedCluster implements FaultTarget {
         if (!roles.others().isEmpty()) {
             parts.stream().filter(part -> machines.contains(part.id())).forEach(part -> partsById.put(part.id(), part));
             network.treatAsRemote(this::isRemote, letter -> roles.mayCall(letter.src(), letter.dest()));
-            timeline.audit().withRoles();
         }
         for (var link : simulation.linkLatencies()) {
             idsOf(link.one())
@@ -219,12 +215,10 @@ final class SimulatedCluster implements FaultTarget {
     }
 
     @Override
-    public List<List<String>> quorumGroups() {
+    public List<List<String>> clusters() {
         var own = targets.stream().filter(ownNodes::contains).toList();
-        var large = Stream.concat(Stream.of(own), roles.others().stream().map(SimulatedRole::nodeIds))
-                .filter(group -> group.size() >= QUORUM_GROUP_MIN)
+        return Stream.concat(Stream.of(own), roles.others().stream().map(SimulatedRole::nodeIds))
                 .toList();
-        return large.isEmpty() ? List.of(own) : large;
     }
 
     @Override

@@ -188,13 +188,26 @@ public final class SimulatedNetwork {
         }
     }
 
-    /** Declares that a node stands for an outside service. */
-    void nameStub(String id) {
+    /**
+     * Declares that a node stands for an outside service.
+     *
+     * @hidden
+     * @since 0.6.0
+     */
+    @Internal
+    public void nameStub(String id) {
         stubs.add(id);
     }
 
-    /** Selects the messages between clusters. A real host sends those as a client would: only as calls, and at most once, and only if they are declared. */
-    void treatAsRemote(Predicate<Letter> selects, Predicate<Letter> declared) {
+    /**
+     * Selects the messages between roles. A real host sends those as a client would: only as calls, and at most once, and only if they are declared.
+     *
+     * @hidden
+     * @since 0.6.0
+     */
+    @Internal
+    public void treatAsRemote(Predicate<Letter> selects, Predicate<Letter> declared) {
+        timeline.audit().withRoles();
         isRemote = selects;
         isDeclared = declared;
     }

@@ -162,6 +162,11 @@ public final class SimulatedRole<M, S> {
         return options.peers;
     }
 
+    /** Returns whether this is one of the given roles, without settings for the simulation. */
+    boolean isPlainAmong(List<ServiceRole<?, ?>> described) {
+        return described.contains(role) && options.equals(of(role).options);
+    }
+
     boolean isStub() {
         return role.isStub();
     }

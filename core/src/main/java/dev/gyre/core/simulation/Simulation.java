@@ -928,6 +928,7 @@ public final class Simulation<M, S> {
      * the first failure. A seed gives the same run as in {@code maelstrom simulate} with the corresponding flags: it
      * draws the load, and also the nodes, the latency and the length of the chaos phase unless they are set. The faults
      * are those of {@link #nemesis}, by default {@code all}. Maelstrom's services, such as {@code lin-kv}, are present.
+     * In an {@link Application}, the workload calls the simulation's own role, and faults strike all roles.
      *
      * @throws IllegalStateException if the simulation has a setting that applies only to scenarios
      * @throws SimulationFailure if a run fails or is not deterministic
@@ -945,7 +946,10 @@ public final class Simulation<M, S> {
                 "add membership and wipe to the nemesis");
         refuseForWorkload(!services.isEmpty(), "with", "remove it, since Maelstrom's services are always present");
         refuseForWorkload(
-                !roles.isEmpty() || !linkLatencies.isEmpty(), "roles or the latency of a link", "write a scenario");
+                !roles.isAsDescribed() || (!roles.isEmpty() && !arguments.isEmpty()),
+                "a SimulatedRole, or arguments for a role",
+                "describe the roles with an Application alone, or write a scenario");
+        refuseForWorkload(!linkLatencies.isEmpty(), "the latency of a link", "write a scenario");
         refuseForWorkload(
                 !takesEarlySnapshots || !checksReplicas || !summaryListeners.isEmpty(),
                 "earlySnapshots, compareReplicas or onSummary",
@@ -958,6 +962,7 @@ public final class Simulation<M, S> {
                 arguments,
                 List.copyOf(invariants),
                 nodeIds,
+                roles.application(),
                 latency,
                 selection,
                 phases,

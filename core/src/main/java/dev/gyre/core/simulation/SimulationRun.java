@@ -8,6 +8,7 @@ import dev.gyre.core.harness.Draws;
 import dev.gyre.core.harness.Minority;
 import dev.gyre.core.harness.RecoveryCheck;
 import dev.gyre.core.nemesis.Agenda;
+import dev.gyre.core.nemesis.FaultTarget;
 import dev.gyre.core.simulation.RecordingRandom.Action;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -467,7 +468,7 @@ public final class SimulationRun<M> {
         var groups = Stream.concat(
                         Stream.of(nodeIds()),
                         simulation.roles().others().stream().map(SimulatedRole::nodeIds))
-                .filter(group -> group.size() >= SimulatedCluster.QUORUM_GROUP_MIN)
+                .filter(group -> group.size() >= FaultTarget.QUORUM_GROUP_MIN)
                 .filter(group -> !cluster.outagesOf(group.getFirst()).isEmpty())
                 .toList();
         if (groups.isEmpty() || cluster.operator().isPresent()) {

@@ -80,7 +80,7 @@ final class ScriptedNodes implements SimulatedNode.Watcher {
     @Override
     public void stepped(SimulatedNode<?, ?> node) {
         steps.add(node.describeStep());
-        checker.check(node).ifPresent(failures::add);
+        checker.check("", node).ifPresent(failures::add);
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.gyre.maelstrom.process.ProcessClusterHost;
 import dev.gyre.maelstrom.process.ProcessDriver;
 import dev.gyre.maelstrom.process.ServerNetwork;
 import dev.gyre.maelstrom.store.StoreFolder;
+import dev.gyre.workloads.engine.Layout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,7 +105,7 @@ final class DemoCommand extends Subcommand {
         var spec = TestRunner.processSpec(command, folder, Optional.empty());
         var timeline = new Timeline();
         var latency = Latency.constant(Duration.ZERO);
-        try (var network = transport.isTcp() ? new ServerNetwork(Demo.NODES, latency) : null;
+        try (var network = transport.isTcp() ? new ServerNetwork(Layout.of(Demo.NODES), latency) : null;
                 var host = new ProcessClusterHost(spec, Optional.ofNullable(network))) {
             var driver = new ProcessDriver(host.events(), timeline, console.progressEveryNanos());
             var demo = new Demo(

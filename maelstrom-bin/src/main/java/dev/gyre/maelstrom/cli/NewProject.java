@@ -68,22 +68,27 @@ record NewProject(String name, String workload, NodeTemplate template, Optional<
 
     /** Returns the commands to try after the build. */
     List<String> commands() {
-        return hasRoles()
-                ? List.of(START_ALL)
-                : Stream.concat(Stream.of(testCommand(), simulateCommand()), challengeCommand().stream())
-                        .toList();
+        var last = hasRoles() ? Optional.of(START_ALL) : challengeCommand();
+        return Stream.concat(Stream.of(testCommand(), simulateCommand()), last.stream())
+                .toList();
     }
 
     /** Returns the command that tests the node as processes. Maelstrom's {@code lin-kv} needs two workers per node. */
     String testCommand() {
-        return "maelstrom test " + template.workloadFlags(workload) + " --bin ./" + LAUNCHER
-                + " --node-count 3 --concurrency 2n --time-limit 10 --rate 20 --nemesis partition";
+        return "maelstrom test " + template.workloadFlags(workload)
+                + (hasRoles() ? classFlags() : " --bin ./" + LAUNCHER + " --node-count 3")
+                + " --concurrency 2n --time-limit 10 --rate 20 --nemesis partition";
     }
 
     /** Returns the command that simulates the node. */
     String simulateCommand() {
-        return "maelstrom simulate " + template.workloadFlags(workload) + " --service " + mainClass()
-                + " --class-path 'target/classes:target/lib/*' --nemesis " + template.toleratedFaults();
+        return "maelstrom simulate " + template.workloadFlags(workload) + classFlags() + " --nemesis "
+                + template.toleratedFaults();
+    }
+
+    private String classFlags() {
+        return (hasRoles() ? " --application " : " --service ") + mainClass()
+                + " --class-path 'target/classes:target/lib/*'";
     }
 
     /** Returns the command that scores the node, if the project is for a challenge. */

@@ -67,7 +67,8 @@ final class NodeCommand {
                 .flatMap(List::stream)
                 .map(Path::toString)
                 .collect(Collectors.joining(File.pathSeparator));
-        return java("-cp", classPath, ServiceMain.class.getName(), service.name());
+        var main = service.isApplication() ? ApplicationMain.class : ServiceMain.class;
+        return java("-cp", classPath, main.getName(), service.name());
     }
 
     /** Returns whether a file is a jar. One that has a start script in front of it counts as an executable. */

@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
         name = "simulate",
         description = "Runs a test for many seeds in a deterministic simulation, in virtual time. Each seed"
                 + " determines its run completely. Select one of Gyre's example nodes by name with --bin,"
-                + " or your own class with --service. The other flags are the same as for maelstrom test, but"
+                + " or your own class with --service or --application. The other flags are the same as for maelstrom test, but"
                 + " each seed draws the load, the latency and the number of nodes unless a flag sets them.",
         footer = {
             "",
@@ -219,7 +219,7 @@ final class SimulateCommand extends Subcommand {
     }
 
     private TestSettings settings(ProgramToSimulate nodes, long seed) {
-        return flags.simulated(nodes.name(), seed, !skipsVariation, edition);
+        return flags.simulated(nodes.name(), service, seed, !skipsVariation, edition);
     }
 
     /** Returns whether seeds are repeated in a second JVM. The example nodes are known to be deterministic. */
@@ -448,7 +448,7 @@ final class SimulateCommand extends Subcommand {
 
     /** Returns the settings needed to check a stored history. */
     TestSettings settingsForAnalysis() {
-        return flags.simulated("", flags.seed().orElse(0L), !skipsVariation, edition);
+        return flags.simulated("", service, flags.seed().orElse(0L), !skipsVariation, edition);
     }
 
     /** Repeats a stored run from its script if the folder has one, and otherwise from its seed. */

@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
         name = "test",
         description =
                 "Starts a cluster of node processes, runs a workload against it, and checks the results. Select an"
-                        + " executable or a jar with --bin, or a Gyre service class with --service.",
+                        + " executable or a jar with --bin, a Gyre service class with --service, or a system of roles with --application.",
         footer = {
             "",
             "Results, history, messages, logs and charts are written to store/<workload>/<time>."
@@ -108,7 +108,7 @@ final class TestCommand extends Subcommand {
 
     private NodeConnectionMode placement() {
         if (connect == null) {
-            return transport.placement();
+            return transport.placement(service.isApplication());
         }
         try {
             return new NodeConnectionMode.External(
@@ -120,7 +120,7 @@ final class TestCommand extends Subcommand {
 
     /** Returns the settings needed to check a stored history. */
     TestSettings settingsForAnalysis() {
-        return flags.settingsForAnalysis();
+        return flags.settingsForAnalysis(service);
     }
 
     /** Runs the test once with the given seed. */
@@ -135,7 +135,7 @@ final class TestCommand extends Subcommand {
     }
 
     private TestRunner.Report run(TestSettings settings, long seed) throws IOException, InterruptedException {
-        int nodes = settings.plan().nodes().size();
+        int nodes = settings.plan().layout().nodes().size();
         console.note(settings.workload() + " on " + Phrases.count(nodes, "node") + ", --seed " + seed);
         var arguments =
                 ReplayFlagsCodec.of(Objects.requireNonNull(spec).commandLine().getParseResult(), seed, nodeArguments());

@@ -1,5 +1,7 @@
 package dev.gyre.maelstrom.cli;
 
+import dev.gyre.core.host.Application;
+import dev.gyre.core.host.ServiceRole;
 import dev.gyre.core.search.Edition;
 import dev.gyre.core.search.World;
 import dev.gyre.core.simulation.Latency;
@@ -29,7 +31,7 @@ final class TestFlags {
             paramLabel = "NODE",
             description = "The node to run. For test, the path of an executable or of a jar with a Main-Class,"
                     + " which runs in the system's temporary folder. For simulate, the name of an example node."
-                    + " Not needed with --service. Arguments after -- are passed to the node.")
+                    + " Not needed with --service or --application. Arguments after -- are passed to the node.")
     private @Nullable Path bin;
 
     @Option(
@@ -160,25 +162,24 @@ final class TestFlags {
         if (placement instanceof NodeConnectionMode.External(var places)) {
             service.checkAgainst(bin != null);
             if (bin != null || service.isGiven()) {
-                throw new UsageError((bin != null ? "--bin" : "--service")
+                throw new UsageError((bin != null ? "--bin" : service.flag())
                         + " starts new nodes and --connect uses running ones; specify only one of them");
             }
             var all = places.entrySet().stream().map(String::valueOf).toList();
-            return standalone(Optional.of(List.copyOf(places.keySet())), all, runSeed, placement);
+            return standalone(
+                    spec(Optional.of(List.copyOf(places.keySet())), Optional.empty()), all, runSeed, placement);
         }
         faults.checkDataFolder(binaryArguments);
-        var names = nodes.names();
         var command = NodeCommand.of(Optional.ofNullable(bin), service, binaryArguments);
-        return standalone(names, command, runSeed, placement);
+        return standalone(spec(service), command, runSeed, placement);
     }
 
-    private TestSettings standalone(
-            Optional<List<String>> names, List<String> command, long runSeed, NodeConnectionMode placement) {
+    private TestSettings standalone(TestSpec spec, List<String> command, long runSeed, NodeConnectionMode placement) {
         if (limits.conditions().healsOnlyMajority() && placement instanceof NodeConnectionMode.External) {
             throw new UsageError("--heal majority cannot be used with --connect: external nodes cannot be made faulty");
         }
         var available = faults.availableFor(placement);
-        return settingsOf(command, spec(names).standalone(runSeed, available));
+        return settingsOf(command, spec.standalone(runSeed, available));
     }
 
     /**
@@ -188,14 +189,14 @@ final class TestFlags {
      * @param varies whether the seed draws its world
      * @throws UsageError if the flags are invalid
      */
-    TestSettings simulated(String program, long runSeed, boolean varies, Edition edition) {
+    TestSettings simulated(String program, UserNodeClassFlags service, long runSeed, boolean varies, Edition edition) {
         faults.checkForSimulation();
-        return settingsOf(List.of(program), spec(nodes.names()).simulated(runSeed, varies, edition));
+        return settingsOf(List.of(program), spec(service).simulated(runSeed, varies, edition));
     }
 
     /** Returns the settings needed to check a stored history. The node executable need not exist. */
-    TestSettings settingsForAnalysis() {
-        return settingsOf(List.of(), spec(nodes.names()).standalone(0, List.of()));
+    TestSettings settingsForAnalysis(UserNodeClassFlags service) {
+        return settingsOf(List.of(), spec(service).standalone(0, List.of()));
     }
 
     /** Returns whether {@code --bin} was given. */
@@ -218,25 +219,50 @@ final class TestFlags {
                 command, workload, drawn.options(), drawn.plan(), requiredAvailability(), nodes.leaveRunning(), logs);
     }
 
-    private TestSpec spec(Optional<List<String>> names) {
+    private TestSpec spec(UserNodeClassFlags service) {
+        var names = nodes.names();
+        if (service.isApplication() && names.isPresent()) {
+            throw new UsageError(
+                    "the application names the nodes, so --node-count and --nodes do not apply; use ServiceRole.nodes");
+        }
+        return spec(names.or(() -> service.role().map(ServiceRole::nodeIds)), service.application());
+    }
+
+    private TestSpec spec(Optional<List<String>> names, Optional<Application> application) {
         if (!Workloads.names().contains(workload)) {
             throw FlagParsers.unknown("workload", workload, Workloads.names());
         }
         FlagParsers.atLeastOne("--test-count", testCount);
         var conditions = limits.conditions();
-        if (conditions.healsOnlyMajority() && names.isPresent() && names.get().size() < 3) {
+        var cluster = cluster(names, application);
+        var size = cluster.largestRole();
+        if (conditions.healsOnlyMajority() && size.isPresent() && size.get() < 3) {
             throw new UsageError(
                     "--heal majority needs at least 3 nodes, so that a majority can spare one, but there are "
-                            + names.get().size());
+                            + size.get());
         }
-        var shape = FlagParsers.constant("topology", topology, Topology.values());
         var wait = Duration.ofNanos(FlagParsers.nanos("--final-wait", finalWait));
         return new TestSpec(
                 workload,
-                new TestSpec.Cluster(
-                        names, shape, this::latencyModel, latency != null, faults.selection(), faults.interval()),
+                cluster,
                 load(),
                 new TestSpec.Checks(keys.models(), requiredAvailability(), wait, conditions));
+    }
+
+    private TestSpec.Cluster cluster(Optional<List<String>> names, Optional<Application> application) {
+        var shape = FlagParsers.constant("topology", topology, Topology.values());
+        try {
+            return new TestSpec.Cluster(
+                    names,
+                    application,
+                    shape,
+                    this::latencyModel,
+                    latency != null,
+                    faults.selection(),
+                    faults.interval());
+        } catch (IllegalArgumentException e) {
+            throw new UsageError("--nemesis: " + e.getMessage());
+        }
     }
 
     private TestSpec.Load load() {

@@ -248,7 +248,7 @@ record TestRunner(Path store, Console console) {
 
     private static String title(TestSettings settings) {
         var plan = settings.plan();
-        return settings.workload() + ", " + Phrases.count(plan.nodes().size(), "node") + ", seed "
+        return settings.workload() + ", " + Phrases.count(plan.layout().nodes().size(), "node") + ", seed "
                 + plan.random().seed();
     }
 
@@ -279,7 +279,7 @@ record TestRunner(Path store, Console console) {
                 settings.logging().logStderr ? Optional.of(console::note) : Optional.empty());
         var plan = settings.plan();
         boolean isNetwork = placement instanceof NodeConnectionMode.OnSockets;
-        try (var network = isNetwork ? new ServerNetwork(plan.nodes(), plan.latency()) : null;
+        try (var network = isNetwork ? new ServerNetwork(plan.layout(), plan.latency()) : null;
                 var host = new ProcessClusterHost(spec, Optional.ofNullable(network))) {
             var result = drive(settings, workload, host, host.events(), observer);
             if (settings.leavesNodes()) {
@@ -310,7 +310,7 @@ record TestRunner(Path store, Console console) {
         map.put("workload", settings.workload());
         map.put("command", settings.command());
         map.put("seed", plan.random().seed());
-        map.put("nodes", plan.nodes());
+        map.put("nodes", plan.layout().nodes());
         map.put("workers", plan.load().workers());
         map.put("rate", plan.load().ratePerSecond());
         map.put("time-limit-nanos", plan.load().timeLimitNanos());

@@ -51,7 +51,7 @@ record TestSettings(
         return String.format(
                 Locale.ROOT,
                 "It had %s, %s, %.0f operations per second for %s, %s latency of %.1f ms, %s%s.%s",
-                Phrases.count(plan.nodes().size(), "node"),
+                Phrases.count(plan.layout().nodes().size(), "node"),
                 Phrases.count(load.workers(), "worker"),
                 load.ratePerSecond(),
                 Phrases.seconds(load.timeLimitNanos(), 0),

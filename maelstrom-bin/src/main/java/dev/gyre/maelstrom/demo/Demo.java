@@ -7,6 +7,7 @@ import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.maelstrom.demo.WordCountNodes.Status;
 import dev.gyre.workloads.engine.ClusterHost;
+import dev.gyre.workloads.engine.Layout;
 import dev.gyre.workloads.engine.NodeEvent;
 import dev.gyre.workloads.engine.NodeLifecycle;
 import dev.gyre.workloads.engine.Nodes;
@@ -98,7 +99,7 @@ public final class Demo {
         var random = new RandomStreams(0);
         var network = new SimulatedNetwork(
                 timeline, Latency.constant(Duration.ZERO), random.fork("latency"), new SimulatedNetwork.Observer() {});
-        nodes = new Nodes(NODES, host, timeline, network, new Problems(narrator), this::broken);
+        nodes = new Nodes(Layout.of(NODES), host, timeline, network, new Problems(narrator), this::broken);
         cluster = nodes.cluster();
         cluster.initTimeout(Duration.ofNanos(STEP_TIMEOUT_NANOS));
         poller = new JobStatusPoller(timeline, cluster);

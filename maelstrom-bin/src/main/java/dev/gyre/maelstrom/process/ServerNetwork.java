@@ -6,6 +6,7 @@ import dev.gyre.net.Address;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetSettings;
 import dev.gyre.workloads.engine.BuiltInServices;
+import dev.gyre.workloads.engine.Layout;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,14 +37,16 @@ public final class ServerNetwork implements AutoCloseable {
     /**
      * Opens the network.
      *
-     * @param nodes the node ids
+     * @param layout the nodes
      * @param latency the latency between servers
      */
-    public ServerNetwork(List<String> nodes, Latency latency) throws IOException {
-        this.nodes = List.copyOf(nodes);
+    public ServerNetwork(Layout layout, Latency latency) throws IOException {
+        this.nodes = layout.nodes();
         this.latency = latency;
         for (var node : nodes) {
-            open(node);
+            open(
+                    node,
+                    nodes.stream().filter(other -> layout.isRemote(other, node)).toList());
         }
         for (var builtIn : BuiltInServices.ALL) {
             serve(builtIn);
@@ -51,16 +54,20 @@ public final class ServerNetwork implements AutoCloseable {
         relays.values().forEach(TcpProxy::begin);
     }
 
-    private void open(String participant) throws IOException {
+    private void open(String participant, List<String> remoteCallers) throws IOException {
         relays.put(
                 participant,
                 new TcpProxy(
-                        participant, links, latency, caller -> relay(caller).port()));
+                        participant,
+                        remoteCallers,
+                        links,
+                        latency,
+                        caller -> relay(caller).port()));
     }
 
     private <M, S> void serve(BuiltInServices.BuiltIn<M, S> builtIn) throws IOException {
         String name = builtIn.id();
-        open(name);
+        open(name, List.of());
         var peers = new TreeMap<String, Address>();
         nodes.forEach(node -> peers.put(node, new Address(HOST, relay(node).port())));
         var settings = NetSettings.of(name).listeningAt(HOST + ":0").withPeers(peers);
@@ -76,7 +83,7 @@ public final class ServerNetwork implements AutoCloseable {
     /** Returns the flags to add to a node's own. */
     List<String> arguments(String node) {
         var peers = nodes.stream()
-                .map(peer -> peer + "=" + HOST + ":" + relay(peer).port())
+                .map(peer -> peer + "=" + HOST + ":" + relay(peer).portFor(node))
                 .collect(Collectors.joining(","));
         return List.of("--node", node, "--listen", HOST + ":0", "--peers", peers);
     }

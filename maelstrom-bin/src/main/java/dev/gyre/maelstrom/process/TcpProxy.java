@@ -11,7 +11,11 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -21,7 +25,8 @@ import java.util.function.ToIntFunction;
  * A proxy in front of one server. Other servers connect only through it, so that faults can affect their connections.
  *
  * <p>The first line of a connection is a JSON object that names the calling node and the port at which it can be called
- * back. The proxy reads the caller's id from it, and replaces the port with that of the caller's own proxy.
+ * back. The proxy reads the caller's id from it, and replaces the port with that of the caller's own proxy. A node of another
+ * role connects as a client and does not name itself, so the proxy has a separate port for each of those.
  */
 final class TcpProxy implements AutoCloseable {
     /** The maximum length of the first line, far above its real size. */
@@ -32,21 +37,41 @@ final class TcpProxy implements AutoCloseable {
     private final Latency latency;
     private final ToIntFunction<String> relays;
     private final ServerSocket listener;
+    private final Map<String, ServerSocket> listenersByCaller = new TreeMap<>();
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     /** The server's port, which is pending while the server starts. */
     private volatile CompletableFuture<Integer> server = new CompletableFuture<>();
 
     /**
-     * Opens a proxy on a free loopback port.
+     * Opens a proxy on free loopback ports.
      *
+     * @param remoteCallers the nodes of other roles
      * @param relays returns the proxy port of a participant
      */
-    TcpProxy(String node, LinkFaultStates links, Latency latency, ToIntFunction<String> relays) throws IOException {
+    TcpProxy(
+            String node,
+            List<String> remoteCallers,
+            LinkFaultStates links,
+            Latency latency,
+            ToIntFunction<String> relays)
+            throws IOException {
         this.node = node;
         this.links = links;
         this.latency = latency;
         this.relays = relays;
-        this.listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+        this.listener = listen();
+        for (var caller : remoteCallers) {
+            listenersByCaller.put(caller, listen());
+        }
+    }
+
+    private static ServerSocket listen() throws IOException {
+        return new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+    }
+
+    /** Returns the port to which a node connects. */
+    int portFor(String caller) {
+        return listenersByCaller.getOrDefault(caller, listener).getLocalPort();
     }
 
     int port() {
@@ -55,7 +80,9 @@ final class TcpProxy implements AutoCloseable {
 
     /** Starts accepting connections. */
     void begin() {
-        Thread.ofVirtual().name("relay of " + node).start(this::accept);
+        Thread.ofVirtual().name("relay of " + node).start(() -> accept(listener, Optional.empty()));
+        listenersByCaller.forEach((caller, own) ->
+                Thread.ofVirtual().name("relay of " + node).start(() -> accept(own, Optional.of(caller))));
     }
 
     /** Notes that the server is starting. New connections wait until it listens. */
@@ -77,29 +104,33 @@ final class TcpProxy implements AutoCloseable {
         before.cancel(false);
     }
 
-    private void accept() {
+    private void accept(ServerSocket from, Optional<String> remoteCaller) {
         try {
             while (true) {
-                var caller = listener.accept();
+                var caller = from.accept();
                 open.add(caller);
-                Thread.ofVirtual().name("relay to " + node).start(() -> connect(caller));
+                Thread.ofVirtual().name("relay to " + node).start(() -> connect(caller, remoteCaller));
             }
         } catch (IOException e) {
             // The proxy was closed.
         }
     }
 
-    private void connect(Socket caller) {
+    private void connect(Socket caller, Optional<String> remoteCaller) {
         open.removeIf(Socket::isClosed);
         try {
-            var hello = (ObjectNode) Json.parse(firstLine(caller));
-            var src = hello.path("node").asText();
+            var src = remoteCaller.orElse("");
+            var first = "";
+            if (remoteCaller.isEmpty()) {
+                var hello = (ObjectNode) Json.parse(firstLine(caller));
+                src = hello.path("node").asText();
+                first = Json.write(hello.put("port", relays.applyAsInt(src))) + "\n";
+            }
             links.awaitOpen(src, node);
             var callee = new Socket(InetAddress.getLoopbackAddress(), server.get());
             open.add(callee);
             caller.setTcpNoDelay(true);
             callee.setTcpNoDelay(true);
-            var first = Json.write(hello.put("port", relays.applyAsInt(src))) + "\n";
             new FaultInjectingTcpRelay(src, node, caller, callee, links, latency)
                     .start(first.getBytes(StandardCharsets.UTF_8));
             new FaultInjectingTcpRelay(node, src, callee, caller, links, latency).start(new byte[0]);
@@ -134,6 +165,7 @@ final class TcpProxy implements AutoCloseable {
     @Override
     public void close() {
         close(listener);
+        listenersByCaller.values().forEach(TcpProxy::close);
         ends();
         open.forEach(TcpProxy::close);
     }

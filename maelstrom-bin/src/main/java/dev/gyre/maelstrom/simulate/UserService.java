@@ -42,32 +42,41 @@ public final class UserService {
             throws ClassNotFoundException {
         var service = new UserService(name, arguments);
         try {
-            var type = ClassNames.load(name, loader);
-            Optional.ofNullable(type.getClassLoader()).ifPresent(own -> own.setDefaultAssertionStatus(true));
+            var type = loadWithAssertions(name, loader);
             var program = service.program(type);
             Class.forName(type.getName(), true, loader); // report a failing static initializer here
             return program;
         } catch (LinkageError | TypeNotPresentException | MalformedParameterizedTypeException e) {
-            throw service.wrong("cannot be loaded: " + oneLine(e)
-                    + "; check that its dependencies are on --class-path and that it was built for Java "
-                    + Runtime.version().feature() + " or older");
+            throw service.wrong(notLoaded(e));
         }
     }
 
+    static Class<?> loadWithAssertions(String name, ClassLoader loader) throws ClassNotFoundException {
+        var type = ClassNames.load(name, loader);
+        Optional.ofNullable(type.getClassLoader()).ifPresent(own -> own.setDefaultAssertionStatus(true));
+        return type;
+    }
+
+    static String notLoaded(Throwable cause) {
+        return "cannot be loaded: " + oneLine(cause)
+                + "; check that its dependencies are on --class-path and that it was built for Java "
+                + Runtime.version().feature() + " or older";
+    }
+
     /**
-     * Loads the invariants that the class {@code owner} declares for the class {@code service}.
+     * Loads the invariants that the class {@code owner} declares, which must be for the class {@code service} if that is given.
      *
      * @throws ClassNotFoundException if one of the classes does not exist
      * @throws IllegalArgumentException if there are no such invariants
      */
-    public static Invariants<?> invariants(String owner, String service, ClassLoader loader)
+    public static Invariants<?> invariants(String owner, Optional<String> service, ClassLoader loader)
             throws ClassNotFoundException {
         var declared = Invariants.declaredBy(ClassNames.load(owner, loader))
                 .orElseThrow(() -> new IllegalArgumentException(
                         "the class needs a static method invariants() that returns " + Invariants.class.getName()));
-        if (!declared.serviceClass().isAssignableFrom(ClassNames.load(service, loader))) {
-            throw new IllegalArgumentException(
-                    "its invariants are for " + declared.serviceClass().getName() + ", but the service is " + service);
+        if (service.isPresent() && !declared.serviceClass().isAssignableFrom(ClassNames.load(service.get(), loader))) {
+            throw new IllegalArgumentException("its invariants are for "
+                    + declared.serviceClass().getName() + ", but the service is " + service.get());
         }
         return declared;
     }

@@ -13,7 +13,7 @@ class KeyWorkloadFlagsTest {
     private static TestSettings settings(String... arguments) {
         var flags = new TestFlags();
         CommandLine.populateCommand(flags, arguments);
-        return flags.simulated("node", 1, false, Edition.CURRENT);
+        return flags.simulated("node", new UserNodeClassFlags(), 1, false, Edition.CURRENT);
     }
 
     @Test

@@ -48,7 +48,7 @@ class MaelstromCommandsTest extends CommandLineTest {
     private static TestSettings settings(String... flags) {
         var command = new TestFlags();
         new CommandLine(command).parseArgs(flags);
-        return command.simulated("x", 1, false, Edition.CURRENT);
+        return command.simulated("x", new UserNodeClassFlags(), 1, false, Edition.CURRENT);
     }
 
     @Test

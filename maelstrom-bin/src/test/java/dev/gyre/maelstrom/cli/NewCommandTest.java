@@ -68,7 +68,7 @@ class NewCommandTest extends CommandLineTest {
         assertThat(command("new FOLDER/shop --roles")).as(err()).isZero();
 
         var project = folder().resolve("shop");
-        assertThat(out()).contains("./run all");
+        assertThat(out()).contains("./run all", "simulate -w lin-kv --application app.KvApplication");
         assertThat(project.resolve("README.md")).content().contains("./run all").doesNotContainPattern("@[A-Z_]+@");
         assertThat(project.resolve("pom.xml"))
                 .content()

@@ -204,6 +204,7 @@ class SimulatedWorldsTest extends CommandLineTest {
     private static RunPlan plan(long seed, String... arguments) {
         var flags = new TestFlags();
         new CommandLine(flags).parseArgs(arguments);
-        return flags.simulated("node", seed, true, Edition.CURRENT).plan();
+        return flags.simulated("node", new UserNodeClassFlags(), seed, true, Edition.CURRENT)
+                .plan();
     }
 }

@@ -8,6 +8,7 @@ import dev.gyre.core.simulation.Timeline;
 import dev.gyre.maelstrom.process.ProcessClusterHost;
 import dev.gyre.maelstrom.process.ProcessDriver;
 import dev.gyre.maelstrom.process.ProcessSpec;
+import dev.gyre.workloads.engine.Layout;
 import dev.gyre.workloads.engine.Nodes;
 import dev.gyre.workloads.engine.Problems;
 import dev.gyre.workloads.json.Json;
@@ -94,7 +95,8 @@ final class ClusterKillRun {
                 Optional.empty()));
         driver =
                 new ProcessDriver(host.events(), timeline, Duration.ofSeconds(1).toNanos());
-        nodes = new Nodes(NODES, host, timeline, network, new Problems(line -> {}), why -> failure = why.sentence());
+        nodes = new Nodes(
+                Layout.of(NODES), host, timeline, network, new Problems(line -> {}), why -> failure = why.sentence());
         nodes.cluster().initTimeout(Duration.ofNanos(PATIENCE_NANOS));
         questioner = new Questioner(timeline, nodes.cluster(), KEYS);
         this.random = random.fork("victims");

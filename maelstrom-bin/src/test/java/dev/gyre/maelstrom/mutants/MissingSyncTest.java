@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.ArgumentMatchers;
 
 /**
  * Runs the power-loss tests of {@code maelstrom new}, with their own seeds and settings, on nodes that start each sync but
@@ -73,7 +74,7 @@ class MissingSyncTest {
                 .boxed()
                 .toList();
         Simulation<?, ?> simulation = mock();
-        when(simulation.running(any(), any())).thenAnswer(call -> {
+        when(simulation.running(ArgumentMatchers.<Class<Object>>any(), any())).thenAnswer(call -> {
             Class<Object> payloads = call.getArgument(0);
             ServiceFactory<Object, Object> node = call.getArgument(1);
             var twisted = new Twist<>(payloads, node).storage(twist);

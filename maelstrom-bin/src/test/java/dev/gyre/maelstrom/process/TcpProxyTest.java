@@ -42,7 +42,7 @@ class TcpProxyTest {
     }
 
     private TcpProxy relay(Latency latency) throws IOException {
-        var made = new TcpProxy("n1", links, latency, caller -> CALL_BACK);
+        var made = new TcpProxy("n1", List.of(), links, latency, caller -> CALL_BACK);
         made.begin();
         return made;
     }

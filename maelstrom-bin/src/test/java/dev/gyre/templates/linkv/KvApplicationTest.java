@@ -5,13 +5,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.junit.SimulationTest;
+import dev.gyre.workloads.Workload;
 import java.time.Duration;
 import java.util.TreeSet;
 
 class KvApplicationTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** A scenario makes requests of its own while faults strike all roles, and checks the result when they are healed. */
+    /** The workload calls the gateways, while faults strike all roles. More seeds and longer chaos find rarer bugs. */
+    @SimulationTest(seeds = 20)
+    void everyKeyIsLinearizable(Simulation<?, ?> simulation) {
+        simulation
+                .running(KvApplication.APPLICATION, KvApplication.GATEWAYS)
+                .chaos(Duration.ofSeconds(10))
+                .test(Workload.named("lin-kv"));
+    }
+
+    /** A scenario makes requests of its own, and checks the result when the faults are healed. */
     @SimulationTest(seeds = 20)
     void acknowledgedWritesAreKept(Simulation<?, ?> simulation) {
         simulation

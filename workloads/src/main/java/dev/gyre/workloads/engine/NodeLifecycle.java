@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The state of each node of a run: starting, up, or down. A node must answer {@code init} in time. At its first start, its peers may
@@ -31,6 +32,7 @@ public final class NodeLifecycle implements Operator.Target {
     /** Maelstrom gives nodes ten seconds to answer {@code init}. */
     static final long INIT_TIMEOUT_NANOS = 10_000_000_000L;
 
+    private final Layout layout;
     private final List<String> nodes;
     private final ClusterHost host;
     private final SimulatedNetwork network;
@@ -68,13 +70,14 @@ public final class NodeLifecycle implements Operator.Target {
     }
 
     NodeLifecycle(
-            List<String> nodes,
+            Layout layout,
             ClusterHost host,
             SimulatedNetwork network,
             ClientConnection.Factory clients,
             Timeline timeline,
             Consumer<RunFailure> failures) {
-        this.nodes = nodes;
+        this.layout = layout;
+        this.nodes = layout.nodes();
         this.host = host;
         this.network = network;
         this.clients = clients;
@@ -130,7 +133,7 @@ public final class NodeLifecycle implements Operator.Target {
     private void init(String node, Runnable next) {
         var request = Json.body("init").put("node_id", node);
         var ids = request.putArray("node_ids");
-        nodes.forEach(ids::add);
+        layout.clusterOf(node).forEach(ids::add);
         askOnce(node, request, NodeLifecycle::checkInit, next);
     }
 
@@ -234,6 +237,22 @@ public final class NodeLifecycle implements Operator.Target {
     }
 
     @Override
+    public List<List<String>> clusters() {
+        return layout.clusters();
+    }
+
+    @Override
+    public List<String> spared(String fault) {
+        return layout.spared(fault);
+    }
+
+    @Override
+    public List<String> services() {
+        return Stream.concat(Operator.Target.super.services().stream(), layout.stubs().stream())
+                .toList();
+    }
+
+    @Override
     public List<String> live() {
         return nodes.stream()
                 .filter(node -> states.get(node) == State.UP && isUp(node))
@@ -309,7 +328,8 @@ public final class NodeLifecycle implements Operator.Target {
                     states.put(node, State.UP);
                     restartIsOver(node);
                 };
-                greeting.ifPresentOrElse(said -> askOnce(node, said.request(), said.reply()::check, up), up);
+                greeting.filter(any -> layout.entries().contains(node))
+                        .ifPresentOrElse(said -> askOnce(node, said.request(), said.reply()::check, up), up);
             });
         }
     }

@@ -5,7 +5,6 @@ import dev.gyre.core.simulation.Timeline;
 import dev.gyre.workloads.engine.NodeEvent.Line;
 import dev.gyre.workloads.engine.RunFailure.Kind;
 import dev.gyre.workloads.text.Phrases;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -26,13 +25,13 @@ public final class Nodes {
     /**
      * Creates the nodes without starting them.
      *
-     * @param ids the node ids, in order
-     * @param network a network on which these ids are unused
+     * @param layout the nodes
+     * @param network a network on which their ids are unused
      * @param problems receives malformed replies
      * @param whenBroken receives each failure that must abort the run; may be called several times
      */
     public Nodes(
-            List<String> ids,
+            Layout layout,
             ClusterHost host,
             Timeline timeline,
             SimulatedNetwork network,
@@ -43,7 +42,7 @@ public final class Nodes {
         this.network = network;
         this.whenBroken = whenBroken;
         clients = new ClientConnection.Factory(network, timeline, problems);
-        cluster = new NodeLifecycle(ids, host, network, clients, timeline, whenBroken);
+        cluster = new NodeLifecycle(layout, host, network, clients, timeline, whenBroken);
     }
 
     ClientConnection.Factory clients() {

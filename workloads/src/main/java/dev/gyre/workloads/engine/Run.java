@@ -84,10 +84,15 @@ public final class Run<I, O> {
             traffic.counts().leaveOutServers();
         }
         network = new SimulatedNetwork(timeline, plan.latency(), plan.random().dice("latency"), traffic);
-        plan.nodes().forEach(network::nameNode);
+        var layout = plan.layout();
+        layout.nodes().forEach(network::nameNode);
+        layout.stubs().forEach(network::nameStub);
+        if (layout.hasRoles()) {
+            network.treatAsRemote(letter -> layout.isRemote(letter.src(), letter.dest()), layout::isDeclared);
+        }
         problems = new Problems(observer::note);
         recorder = new HistoryRecorder<>(timeline, workload, observer::event);
-        nodes = new Nodes(plan.nodes(), host, timeline, network, problems, this::abort);
+        nodes = new Nodes(layout, host, timeline, network, problems, this::abort);
         cluster = nodes.cluster();
         cluster.initTimeout(plan.conditions().initLimit());
         cluster.allow(plan.faults().allowed());

@@ -1,6 +1,7 @@
 package dev.gyre.workloads.engine;
 
 import dev.gyre.core.harness.RecoveryCheck;
+import dev.gyre.core.host.Application;
 import dev.gyre.core.nemesis.FaultType;
 import dev.gyre.core.search.Edition;
 import dev.gyre.core.simulation.Latency;
@@ -9,25 +10,44 @@ import dev.gyre.workloads.operator.Rescaler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The parameters of a run other than its workload.
  *
- * @param nodes the node ids, in order; at least one
+ * @param nodes the ids of the nodes that the workers call, in order; at least one
  * @param load the client load
  * @param latency the latency of messages between servers
  * @param faults the faults to inject
  * @param random the seeded source of all random choices
  * @param conditions the limits for the nodes, and how they are simulated
+ * @param application the application of which those nodes are one role, if there is one
  */
 public record RunPlan(
-        List<String> nodes, Load load, Latency latency, FaultPlan faults, RandomStreams random, Conditions conditions) {
+        List<String> nodes,
+        Load load,
+        Latency latency,
+        FaultPlan faults,
+        RandomStreams random,
+        Conditions conditions,
+        Optional<Application> application) {
     /** Rejects a run without nodes. */
     public RunPlan {
         nodes = List.copyOf(nodes);
         if (nodes.isEmpty()) {
             throw new IllegalArgumentException("a run needs at least one node");
         }
+    }
+
+    /** Creates a plan for one cluster. */
+    public RunPlan(
+            List<String> nodes,
+            Load load,
+            Latency latency,
+            FaultPlan faults,
+            RandomStreams random,
+            Conditions conditions) {
+        this(nodes, load, latency, faults, random, conditions, Optional.empty());
     }
 
     /** Creates a plan with the default conditions. */
@@ -37,7 +57,12 @@ public record RunPlan(
 
     /** Returns this plan with another source of random choices. */
     public RunPlan withRandom(RandomStreams other) {
-        return new RunPlan(nodes, load, latency, faults, other, conditions);
+        return new RunPlan(nodes, load, latency, faults, other, conditions, application);
+    }
+
+    /** Returns the nodes of all roles. */
+    public Layout layout() {
+        return new Layout(nodes, application);
     }
 
     /**

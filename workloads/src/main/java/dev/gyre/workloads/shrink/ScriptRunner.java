@@ -185,7 +185,14 @@ public record ScriptRunner(
         var clients = new Workloads.Clients(
                 script.workers(), usual.ratePerSecond(), usual.latencyMeanNanos(), usual.nodesStayUp());
         return new ScriptRunner(
-                new RunPlan(script.nodes(), load, plan.latency(), faults, plan.random(), plan.conditions()),
+                new RunPlan(
+                        script.nodes(),
+                        load,
+                        plan.latency(),
+                        faults,
+                        plan.random(),
+                        plan.conditions(),
+                        plan.application()),
                 workload,
                 new Workloads.Settings(script.nodes(), options.topology(), clients, options.keys(), options.models()),
                 program,

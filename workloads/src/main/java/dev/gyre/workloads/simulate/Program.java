@@ -2,6 +2,7 @@ package dev.gyre.workloads.simulate;
 
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.audit.FindingRules;
+import dev.gyre.core.host.ServiceRole;
 import dev.gyre.core.simulation.Invariants;
 import dev.gyre.core.simulation.StepBudget;
 import java.util.List;
@@ -39,6 +40,11 @@ public record Program<M, S>(
     /** Creates a program without arguments. */
     public Program(Class<M> payloads, ServiceFactory<M, S> factory) {
         this(payloads, factory, List.of());
+    }
+
+    /** Returns the program of a role. */
+    public static <M, S> Program<M, S> of(ServiceRole<M, S> role, List<String> arguments) {
+        return new Program<>(role.payloads(), role.factory(), arguments);
     }
 
     /** Returns this program with the findings that the test allows or forbids. */

@@ -11,6 +11,7 @@ import dev.gyre.core.simulation.SimulatedNode;
 import dev.gyre.core.simulation.Sometimes;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.workloads.engine.ClusterHost;
+import dev.gyre.workloads.engine.Layout;
 import dev.gyre.workloads.engine.NodeEvent;
 import dev.gyre.workloads.engine.RunFailure;
 import dev.gyre.workloads.engine.RunPlan;
@@ -18,8 +19,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Runs nodes in this process, on the timeline of the run. A node is up as soon as it is started. It answers {@code init} only so that the
@@ -30,8 +33,10 @@ final class SimulatedClusterHost implements ClusterHost {
     private final RunPlan plan;
     private final Timeline timeline;
     private final Map<String, SimulatedNode<?, ?>> nodes = new LinkedHashMap<>();
-    private final ReplicaComparison replicas;
-    private final Function<SimulatedNode<?, ?>, Optional<BrokenInvariant>> invariants;
+    private final Layout layout;
+    private final Supplier<ReplicaComparison> comparisons;
+    private final Map<String, ReplicaComparison> replicasByRole = new TreeMap<>();
+    private final BiFunction<String, SimulatedNode<?, ?>, Optional<BrokenInvariant>> invariants;
     private final Sometimes sometimes = new Sometimes();
     private Consumer<NodeEvent> events = event -> {};
     private Consumer<RunFailure> failures = failure -> {};
@@ -39,11 +44,13 @@ final class SimulatedClusterHost implements ClusterHost {
     private long firedFaultPoints;
     private Optional<Throwable> thrown = Optional.empty();
 
-    SimulatedClusterHost(Program<?, ?> program, RunPlan plan, Timeline timeline, ReplicaComparison replicas) {
+    SimulatedClusterHost(
+            Program<?, ?> program, RunPlan plan, Timeline timeline, Supplier<ReplicaComparison> comparisons) {
         this.program = program;
         this.plan = plan;
         this.timeline = timeline;
-        this.replicas = replicas;
+        this.layout = plan.layout();
+        this.comparisons = comparisons;
         this.invariants = Invariants.checker(timeline, program.invariants());
     }
 
@@ -65,7 +72,7 @@ final class SimulatedClusterHost implements ClusterHost {
 
     @Override
     public Optional<String> start(String node) {
-        var starting = nodes.computeIfAbsent(node, id -> node(id, program));
+        var starting = nodes.computeIfAbsent(node, this::node);
         timeline.after(0, () -> {
             try {
                 starting.start();
@@ -76,10 +83,17 @@ final class SimulatedClusterHost implements ClusterHost {
         return Optional.empty();
     }
 
-    private <M, S> SimulatedNode<M, S> node(String id, Program<M, S> runs) {
-        var identity = new SimulatedNode.Identity(id, plan.nodes(), runs.arguments());
+    private SimulatedNode<?, ?> node(String id) {
+        var role = layout.roleOf(id);
+        return role.isPresent()
+                ? node(id, role.get().name(), Program.of(role.get(), program.arguments()))
+                : node(id, "", program);
+    }
+
+    private <M, S> SimulatedNode<M, S> node(String id, String role, Program<M, S> runs) {
+        var identity = new SimulatedNode.Identity(id, layout.clusterOf(id), runs.arguments());
         var node = new SimulatedNode.Builder<>(
-                        identity, runs.payloads(), runs.factory(), plan.random(), new NodeWatcher())
+                        identity, runs.payloads(), runs.factory(), plan.random(), new NodeWatcher(role))
                 .on(timeline, letter -> events.accept(new NodeEvent.Sent(id, Optional.empty(), letter)));
         if (plan.conditions().encodesMessages()) {
             node.encodeMessages();
@@ -106,6 +120,17 @@ final class SimulatedClusterHost implements ClusterHost {
     }
 
     private final class NodeWatcher implements SimulatedNode.Watcher {
+        private final String role;
+
+        NodeWatcher(String role) {
+            this.role = role;
+        }
+
+        @Override
+        public boolean isRemote(Letter letter) {
+            return layout.isRemote(letter.src(), letter.dest());
+        }
+
         @Override
         public void failed(String node, Throwable failure) {
             SimulatedClusterHost.this.failed(node, failure);
@@ -124,12 +149,12 @@ final class SimulatedClusterHost implements ClusterHost {
 
         @Override
         public Optional<ReplicaComparison> replicas() {
-            return Optional.of(replicas);
+            return Optional.of(replicasByRole.computeIfAbsent(role, absent -> comparisons.get()));
         }
 
         @Override
         public void stepped(SimulatedNode<?, ?> node) {
-            invariants.apply(node).ifPresent(broken -> {
+            invariants.apply(role, node).ifPresent(broken -> {
                 thrown = thrown.or(() -> Optional.of(broken));
                 failures.accept(StackTraces.broke(broken));
             });

@@ -121,7 +121,8 @@ public final class Simulator {
                                 ? program.findingRules()
                                 : FindingRules.DEFAULT.allowing(allCodes.toList()));
         var transcript = controls.transcribes ? Optional.of(new Transcript(timeline)) : Optional.<Transcript>empty();
-        var replicas = transcript.map(ReplicaComparison::new).orElseGet(ReplicaComparison::new);
+        Supplier<ReplicaComparison> replicas =
+                () -> transcript.map(ReplicaComparison::new).orElseGet(ReplicaComparison::new);
         var timed = plan.withRandom(plan.random().on(timeline));
         var host = new SimulatedClusterHost(program, timed, timeline, replicas);
         var budget = new StepBudget(timeline, program.stepBudget());

@@ -1,12 +1,14 @@
 package dev.gyre.workloads.sweep;
 
 import dev.gyre.core.checker.elle.ConsistencyModel;
+import dev.gyre.core.host.Application;
 import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.search.Edition;
 import dev.gyre.core.search.FaultSelection;
 import dev.gyre.core.search.World;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.RandomStreams;
+import dev.gyre.workloads.engine.Layout;
 import dev.gyre.workloads.engine.RunPlan;
 import dev.gyre.workloads.operator.OperatorFaults;
 import dev.gyre.workloads.operator.Rescaler;
@@ -34,17 +36,36 @@ public record TestSpec(String workload, Cluster cluster, Load load, Checks check
     /**
      * The nodes, their network and their faults.
      *
+     * @param application the application of which the nodes are one role, if there is one
      * @param latency returns the latency, given that of the world
      * @param hasOwnLatency whether the mean latency does not come from the world
      * @param nemesisInterval the mean time between two steps of a fault
      */
     public record Cluster(
             Optional<List<String>> nodes,
+            Optional<Application> application,
             Topology topology,
             UnaryOperator<Latency> latency,
             boolean hasOwnLatency,
             FaultSelection faults,
-            Optional<Duration> nemesisInterval) {}
+            Optional<Duration> nemesisInterval) {
+        /** Rejects the faults of an operator, who knows only one cluster, in an application. */
+        public Cluster {
+            for (var fault : OperatorFaults.names()) {
+                if (application.isPresent() && faults.names().contains(fault)) {
+                    throw new IllegalArgumentException(
+                            "the fault " + fault
+                                    + " acts on one cluster, and not on an application; remove it, or test that role's service alone");
+                }
+            }
+        }
+
+        /** Returns the number of nodes in the largest role, unless each seed draws it. */
+        public Optional<Integer> largestRole() {
+            return nodes.flatMap(ids -> new Layout(ids, application)
+                    .clusters().stream().map(List::size).max(Integer::compare));
+        }
+    }
 
     /**
      * The requests.
@@ -151,7 +172,7 @@ public record TestSpec(String workload, Cluster cluster, Load load, Checks check
         var clients = new Workloads.Clients(
                 requests.workers(), requests.ratePerSecond(), latency.meanNanos(), cluster.faults.leavesNodesUp());
         return new Drawn(
-                new RunPlan(nodes, requests, latency, faults, streams, conditions),
+                new RunPlan(nodes, requests, latency, faults, streams, conditions, cluster.application),
                 new Workloads.Settings(nodes, cluster.topology, clients, load.keys.apply(world.keys()), checks.models));
     }
 

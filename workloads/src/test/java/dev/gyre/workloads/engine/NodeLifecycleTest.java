@@ -28,7 +28,7 @@ class NodeLifecycleTest implements ClusterHost, SimulatedNetwork.Observer {
     private Optional<SimulatedNode<?, ?>> simulated = Optional.empty();
     private Optional<String> refusal = Optional.empty();
     private final NodeLifecycle cluster = new NodeLifecycle(
-            List.of("n0"),
+            Layout.of(List.of("n0")),
             this,
             network,
             new ClientConnection.Factory(network, timeline, new Problems(line -> {})),
