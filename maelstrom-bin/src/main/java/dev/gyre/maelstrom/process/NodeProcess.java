@@ -159,8 +159,11 @@ final class NodeProcess {
     private void read() {
         try {
             for (var line = lines.next(); line.isPresent() && !killed; line = lines.next()) {
-                log.messageSent();
-                put(NodeLines.decode(node, line.get()));
+                var event = NodeLines.decode(node, line.get());
+                if (server.isEmpty() || !ServerConnection.answersPing(event)) {
+                    log.messageSent();
+                    put(event);
+                }
             }
             if (!process.waitFor(SILENT_MAX_MILLIS, TimeUnit.MILLISECONDS)) {
                 put(new NodeEvent.Ended(

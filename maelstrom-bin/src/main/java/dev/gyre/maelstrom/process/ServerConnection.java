@@ -1,5 +1,6 @@
 package dev.gyre.maelstrom.process;
 
+import dev.gyre.workloads.engine.NodeEvent;
 import java.io.ByteArrayOutputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -21,6 +22,9 @@ import java.util.regex.Pattern;
 final class ServerConnection {
     /** Longer lines cannot be the one that announces the address. */
     private static final int LINE_MAX_BYTES = 1 << 10;
+
+    /** A server closes a connection that stays silent at first, as that to a node without a worker would. */
+    private static final byte[] PING = "{\"type\":\"gyre_ping\"}\n".getBytes(StandardCharsets.UTF_8);
 
     private final Pattern place;
     private final IntConsumer whenListening;
@@ -44,6 +48,11 @@ final class ServerConnection {
 
     boolean isOpen() {
         return socket.isDone() && !socket.isCompletedExceptionally();
+    }
+
+    /** Returns whether an event is the answer to the ping. Only that comes from no client of the run, and so has the default name. */
+    static boolean answersPing(NodeEvent event) {
+        return event instanceof NodeEvent.Sent sent && sent.letter().dest().equals("c");
     }
 
     private Socket await() throws IOException {
@@ -98,6 +107,7 @@ final class ServerConnection {
             whenListening.accept(port);
             var made = new Socket(InetAddress.getLoopbackAddress(), port);
             made.setTcpNoDelay(true);
+            made.getOutputStream().write(PING);
             socket.complete(made);
         } catch (IOException e) {
             socket.completeExceptionally(e);

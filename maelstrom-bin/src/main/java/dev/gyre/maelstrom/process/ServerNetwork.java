@@ -46,7 +46,9 @@ public final class ServerNetwork implements AutoCloseable {
         for (var node : nodes) {
             open(
                     node,
-                    nodes.stream().filter(other -> layout.isRemote(other, node)).toList());
+                    nodes.stream()
+                            .filter(caller -> layout.isRemote(caller, node))
+                            .toList());
         }
         for (var builtIn : BuiltInServices.ALL) {
             serve(builtIn);

@@ -137,12 +137,13 @@ class ApplicationCommandTest extends CommandLineTest {
         assertThat(out()).contains("ServiceRole.calling");
     }
 
+    /** The run is longer than a server waits for the first request on a connection, which the stub never gets from a worker. */
     @Test
     @ResourceLock("processors") // starts JVMs
     @Slow
     void processesCallOtherRolesThroughLinksWithLatency() {
         assertThat(command(
-                        "test -w lin-kv --time-limit 4 --rate 20 --concurrency 2n --latency 50 --init-limit 60 --application "
+                        "test -w lin-kv --time-limit 20 --rate 5 --concurrency 2n --latency 50 --init-limit 60 --application "
                                 + OnStub.class.getName()))
                 .as(() -> out() + err())
                 .isZero();

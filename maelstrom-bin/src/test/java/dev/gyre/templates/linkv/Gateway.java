@@ -32,7 +32,7 @@ public final class Gateway implements Service<KvNode.Msg, Void> {
         int store = preferred;
         network.rpc(stores.get(store), request.payload(), TIMEOUT).whenDone(outcome -> {
             boolean isRefused = outcome instanceof Outcome.Failed<KvNode.Msg>(var error)
-                    && error.code() == ErrorCode.TEMPORARILY_UNAVAILABLE;
+                    && error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE);
             if (isRefused || outcome instanceof Outcome.Unknown<KvNode.Msg>) {
                 preferred = (store + 1) % stores.size();
             }
