@@ -171,16 +171,7 @@ public final class Simulation<M, S> {
      * @since 0.6.0
      */
     public static <M, S> Simulation<M, S> of(Application application, ServiceRole<M, S> own) {
-        var others = application.roles().stream()
-                .filter(role -> !role.name().equals(own.name()))
-                .<SimulatedRole<?, ?>>map(SimulatedRole::of)
-                .toList();
-        if (others.size() == application.roles().size()) {
-            throw new IllegalArgumentException(own.name() + " is none of the roles " + application.roles());
-        }
-        var simulation = of(SimulatedRole.of(own));
-        simulation.roles = new Roles(simulation.roles.own(), others, Optional.of(application));
-        return simulation;
+        return of(own.payloads(), own.factory()).running(application, own);
     }
 
     /**
@@ -215,7 +206,7 @@ public final class Simulation<M, S> {
      * {@code nodeIds()}, and of the generated faults only {@code services} affects its links. A
      * {@linkplain SimulatedRole#stub stub} suffers more.
      *
-     * @param id the id under which the service is reached; it must not start with {@code c}, or with {@code n} and a
+     * @param id the id under which the service is reached; it must not start with {@code c} or {@code n} and a
      *     digit, because those denote clients and nodes
      */
     public <P, T> Simulation<M, S> with(String id, Class<P> servicePayloads, ServiceFactory<P, T> serviceFactory) {
@@ -664,6 +655,27 @@ public final class Simulation<M, S> {
         return other.thorough();
     }
 
+    /**
+     * Returns a new simulation with the same settings that runs all roles of an application, as {@link #of(Application, ServiceRole)}
+     * describes. They replace any earlier roles. This simulation is not modified.
+     *
+     * @param own the role of the simulation's own nodes, usually the one that clients call
+     * @throws IllegalArgumentException if the application has no role of that name
+     * @since 0.6.0
+     */
+    public <N, T> Simulation<N, T> running(Application application, ServiceRole<N, T> own) {
+        var others = application.roles().stream()
+                .filter(role -> !role.name().equals(own.name()))
+                .<SimulatedRole<?, ?>>map(SimulatedRole::of)
+                .toList();
+        if (others.size() == application.roles().size()) {
+            throw new IllegalArgumentException(own.name() + " is none of the roles " + application.roles());
+        }
+        var simulation = running(SimulatedRole.of(own));
+        simulation.roles = new Roles(simulation.roles.own(), others, Optional.of(application));
+        return simulation;
+    }
+
     /** Returns a new simulation with the same settings that runs another service. This simulation is not modified. */
     public <N, T> Simulation<N, T> running(Class<N> newPayloads, ServiceFactory<N, T> newFactory) {
         var other = new Simulation<>(newPayloads, newFactory);
@@ -916,6 +928,7 @@ public final class Simulation<M, S> {
      * the first failure. A seed gives the same run as in {@code maelstrom simulate} with the corresponding flags: it
      * draws the load, and also the nodes, the latency and the length of the chaos phase unless they are set. The faults
      * are those of {@link #nemesis}, by default {@code all}. Maelstrom's services, such as {@code lin-kv}, are present.
+     * In an {@link Application}, the workload calls the simulation's own role, and faults strike all roles.
      *
      * @throws IllegalStateException if the simulation has a setting that applies only to scenarios
      * @throws SimulationFailure if a run fails or is not deterministic
@@ -933,7 +946,10 @@ public final class Simulation<M, S> {
                 "add membership and wipe to the nemesis");
         refuseForWorkload(!services.isEmpty(), "with", "remove it, since Maelstrom's services are always present");
         refuseForWorkload(
-                !roles.isEmpty() || !linkLatencies.isEmpty(), "roles or the latency of a link", "write a scenario");
+                !roles.isAsDescribed() || (!roles.isEmpty() && !arguments.isEmpty()),
+                "a SimulatedRole, or arguments for a role",
+                "describe the roles with an Application alone, or write a scenario");
+        refuseForWorkload(!linkLatencies.isEmpty(), "the latency of a link", "write a scenario");
         refuseForWorkload(
                 !takesEarlySnapshots || !checksReplicas || !summaryListeners.isEmpty(),
                 "earlySnapshots, compareReplicas or onSummary",
@@ -946,6 +962,7 @@ public final class Simulation<M, S> {
                 arguments,
                 List.copyOf(invariants),
                 nodeIds,
+                roles.application(),
                 latency,
                 selection,
                 phases,

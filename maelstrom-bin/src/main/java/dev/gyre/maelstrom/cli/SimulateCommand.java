@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
         name = "simulate",
         description = "Runs a test for many seeds in a deterministic simulation, in virtual time. Each seed"
                 + " determines its run completely. Select one of Gyre's example nodes by name with --bin,"
-                + " or your own class with --service. The other flags are the same as for maelstrom test, but"
+                + " or your own class with --service or --application. The other flags are the same as for maelstrom test, but"
                 + " each seed draws the load, the latency and the number of nodes unless a flag sets them.",
         footer = {
             "",
@@ -145,6 +145,11 @@ final class SimulateCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        return conclude(sweep().validity());
+    }
+
+    /** Runs the seeds, and prints the report up to its verdict. */
+    Score sweep() throws IOException, InterruptedException {
         var length = sweeping.length();
         if (repeatEvery < 0) {
             throw new UsageError("--repeat-every must be 0 or more, but was " + repeatEvery);
@@ -214,7 +219,7 @@ final class SimulateCommand extends Subcommand {
     }
 
     private TestSettings settings(ProgramToSimulate nodes, long seed) {
-        return flags.simulated(nodes.name(), seed, !skipsVariation, edition);
+        return flags.simulated(nodes.name(), service, seed, !skipsVariation, edition);
     }
 
     /** Returns whether seeds are repeated in a second JVM. The example nodes are known to be deterministic. */
@@ -250,8 +255,8 @@ final class SimulateCommand extends Subcommand {
                 .onExit(aborted -> runner.exited(settings, arguments(settings), nodes.program(), aborted));
     }
 
-    /** Reports a sweep in which no single seed was invalid, and returns the exit code. */
-    private int sumUp(ProgramToSimulate nodes, Sweep<?> sweep, SweepTotals totals, long first)
+    /** Reports a sweep in which no single seed was invalid. */
+    private Score sumUp(ProgramToSimulate nodes, Sweep<?> sweep, SweepTotals totals, long first)
             throws IOException, InterruptedException {
         long wallNanos = sweep.elapsedNanos();
         var summary = totals.summary();
@@ -276,11 +281,11 @@ final class SimulateCommand extends Subcommand {
             printReplay("Run it again:", report.folder());
             console.print("");
         }
-        return conclude(summary.validity());
+        return new Score(summary.validity(), summary::worst);
     }
 
-    /** Runs a failing seed again with full recording, reports it, shrinks it, and returns the exit code. */
-    private int failed(ProgramToSimulate nodes, Sweep.Seed<ScriptRunner.Outcome> seed, int before)
+    /** Runs a failing seed again with full recording, reports it, and shrinks it. */
+    private Score failed(ProgramToSimulate nodes, Sweep.Seed<ScriptRunner.Outcome> seed, int before)
             throws IOException, InterruptedException {
         var settings = settings(nodes, seed.number());
         var runner = new TestRunner(store, console);
@@ -325,7 +330,7 @@ final class SimulateCommand extends Subcommand {
             printReplay("Run it again:", report.folder());
         }
         console.print("");
-        return conclude(seed.trial().results().validity());
+        return Score.of(seed.trial().results());
     }
 
     /** Shows the verdict at once, because the report may take a while. */
@@ -443,7 +448,7 @@ final class SimulateCommand extends Subcommand {
 
     /** Returns the settings needed to check a stored history. */
     TestSettings settingsForAnalysis() {
-        return flags.simulated("", flags.seed().orElse(0L), !skipsVariation, edition);
+        return flags.simulated("", service, flags.seed().orElse(0L), !skipsVariation, edition);
     }
 
     /** Repeats a stored run from its script if the folder has one, and otherwise from its seed. */
