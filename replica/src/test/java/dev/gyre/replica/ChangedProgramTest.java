@@ -19,12 +19,15 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -227,6 +230,91 @@ class ChangedProgramTest {
 
         awaitFinding(early, "[replies-changed]");
         assertThat(read.state()).isNotEqualTo(Future.State.SUCCESS);
+    }
+
+    /** Returns the ids of the members, of which the leader is the last. */
+    private List<String> leaderLast(Replica<?, ?, ?> replica) {
+        var leader = replica.leader().join().orElseThrow();
+        return host.nodeIds().stream()
+                .sorted(Comparator.comparing(leader::equals))
+                .toList();
+    }
+
+    @Test
+    void newCodeCopiesTheStateOfTheMemberThatHasStoppedLast() throws IOException {
+        useNodes(3);
+        var old = startAll(id -> Account.charging(0));
+        deposit(old.getFirst(), 1);
+        old.forEach(ChangedProgramTest::balance);
+        var ids = leaderLast(old.getFirst());
+        var leader = old.get(host.nodeIds().indexOf(ids.getLast()));
+        host.stop(ids.get(0));
+        deposit(leader, 2);
+        host.kill(ids.get(1));
+        host.stop(ids.get(2));
+        changeRun(0, "n0", "n1", "n2");
+
+        var next = startAll(id -> Account.charging(10));
+
+        next.forEach(replica -> assertThat(balance(replica)).isEqualTo(300));
+        next.forEach(replica -> await().until(() -> replica.findings().join().isEmpty()));
+        assertThat(next.getFirst().submit(100L).join()).isEqualTo(390);
+    }
+
+    @Test
+    void newCodeNeedsNoAbsentMemberForAnEntryThatTheLastLeaderHadNotCommitted() throws IOException {
+        useNodes(3);
+        var old = startAll(id -> Account.charging(0));
+        deposit(old.getFirst(), 1);
+        old.forEach(ChangedProgramTest::balance);
+        var ids = leaderLast(old.getFirst());
+        var leader = old.get(host.nodeIds().indexOf(ids.getLast()));
+        deposit(leader, 1); // it has a session from now on
+        old.forEach(ChangedProgramTest::balance);
+        host.kill(ids.get(0));
+        host.stop(ids.get(1));
+        var unanswered = leader.submit(100L);
+        host.stop(ids.get(2));
+        assertThat(unanswered.state()).isNotEqualTo(Future.State.SUCCESS);
+        changeRun(0, "n0", "n1", "n2");
+
+        start(Account.charging(10), ids.get(1), ids.get(2)).forEach(replica -> {
+            assertThat(balance(replica)).isEqualTo(290);
+            assertThat(replica.findings().join()).isEmpty();
+        });
+    }
+
+    @Test
+    void followerThatStopsUnderLoadAppliesNothingAfterItsSnapshot() {
+        useNodes(3);
+        var applied = new ConcurrentHashMap<String, Long>();
+        Function<String, ReplicaSpec<Long, Long, Account>> counting = id -> ReplicaSpec.of(
+                Account.class,
+                () -> new Account(() -> {
+                    applied.merge(id, 1L, Long::sum);
+                    return 0;
+                }));
+        var all = startAll(counting);
+        deposit(all.getFirst(), 1);
+        var ids = leaderLast(all.getFirst());
+        var leader = all.get(host.nodeIds().indexOf(ids.getLast()));
+        var follower = ids.getFirst();
+        var isLoading = new AtomicBoolean(true);
+        var load = CompletableFuture.runAsync(() -> {
+            while (isLoading.get()) {
+                deposit(leader, 1);
+            }
+        });
+        await().until(() -> applied.getOrDefault(follower, 0L) > 100);
+
+        host.stop(follower);
+        isLoading.set(false);
+        load.join();
+
+        long total = balance(leader);
+        assertThat(balance(Replica.start(host, follower, counting.apply(follower))))
+                .isEqualTo(total);
+        assertThat(applied.get(follower)).isLessThanOrEqualTo(total / 100);
     }
 
     /** Kills a single member after a deposit that has no checksum, and lets its code change. */

@@ -100,9 +100,10 @@ public sealed interface GroupRequest extends Envelope {
      * The sender's checksums of replies and states, for which it wants those of the receiver.
      *
      * @param isInDoubt whether the sender does not serve until a majority has decided
+     * @param isTrial whether the checksums are those of new code that has not served, so that a difference concerns only the sender
      */
     @SuppressWarnings("ArrayRecordComponent") // The array belongs to this message, and messages are not compared.
-    record Claim(byte[] checksums, boolean isInDoubt) {}
+    record Claim(byte[] checksums, boolean isInDoubt, boolean isTrial) {}
 
     /**
      * The answer to a {@link Claim}.
@@ -110,17 +111,19 @@ public sealed interface GroupRequest extends Envelope {
      * @param logIndex the last entry that the member has applied completely, and whose replies need no confirmation
      * @param checksums those that the claim has asked for, as far as the member has them
      * @param hasDiverged whether it does not serve because it differs from others
-     * @param hasNewCode whether it has last served with other code
-     * @param remembersReplies whether the lack of a checksum proves that it has given no reply
      */
     @SuppressWarnings("ArrayRecordComponent") // The array belongs to this message, and messages are not compared.
-    record Testimony(
-            long logIndex,
-            byte[] checksums,
-            boolean isServing,
-            boolean hasDiverged,
-            boolean hasNewCode,
-            boolean remembersReplies) {}
+    record Testimony(long logIndex, byte[] checksums, boolean isServing, boolean hasDiverged, Past past) {}
+
+    /**
+     * What a member knows of the time before its start.
+     *
+     * @param hasNewCode whether it has last served with other code
+     * @param remembersReplies whether the lack of a checksum proves that it has given no reply
+     * @param lastTerm the term in which its log ended
+     * @param settledTerm a term up to which nothing was committed that it had not applied, or 0
+     */
+    record Past(boolean hasNewCode, boolean remembersReplies, long lastTerm, long settledTerm) {}
 
     /**
      * The reply to {@link AskState}.

@@ -35,6 +35,10 @@ final class Dispute {
         votes.put(member, checksum);
     }
 
+    Checksum voteOf(String member) {
+        return Objects.requireNonNull(votes.get(member));
+    }
+
     /** Returns the members that contradict this one. */
     List<String> dissenters() {
         return votersOf(own::contradicts);
@@ -56,7 +60,7 @@ final class Dispute {
 
     /** Returns the other members that are on this one's side against a dissenter. */
     List<String> alliesAgainst(String dissenter) {
-        return sideOf(own, Objects.requireNonNull(votes.get(dissenter))).stream()
+        return sideOf(own, voteOf(dissenter)).stream()
                 .filter(member -> !member.equals(self))
                 .toList();
     }

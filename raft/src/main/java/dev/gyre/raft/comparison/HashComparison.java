@@ -11,6 +11,7 @@ import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.admin.AdministeredGroup;
 import dev.gyre.raft.admin.GroupRequest.Claim;
+import dev.gyre.raft.admin.GroupRequest.Past;
 import dev.gyre.raft.admin.GroupRequest.Testimony;
 import dev.gyre.raft.comparison.Witnesses.Census;
 import dev.gyre.raft.core.Membership;
@@ -158,8 +159,8 @@ public final class HashComparison {
     }
 
     public List<Problem> problems() {
-        return Stream.concat(failure.stream(), gate.flatMap(ReplayGate::refusal).stream())
-                .toList();
+        var refusal = gate.filter(replay -> engine.objection().isEmpty()).flatMap(ReplayGate::refusal);
+        return Stream.concat(failure.stream(), refusal.stream()).toList();
     }
 
     public void stop() {
@@ -325,7 +326,7 @@ public final class HashComparison {
         if (!isFit()) {
             return Promises.ok(false);
         }
-        var obstacle = gate.flatMap(replay -> replay.obstacle(census));
+        var obstacle = gate.flatMap(replay -> replay.obstacle(census, past()));
         if (obstacle.isPresent()) {
             return Promises.unavailable(obstacle.get());
         }
@@ -343,9 +344,9 @@ public final class HashComparison {
     }
 
     /** Takes note that the state has halted, because its replies differ from those that were given before. */
-    public void repliesChanged() {
-        quarantine.repliesChanged();
-        disputes.clear();
+    public void repliesChanged(long index, Checksum given) {
+        forgetState();
+        quarantine.repliesChanged(index, given);
         pollIfNeeded();
     }
 
@@ -369,7 +370,7 @@ public final class HashComparison {
                     .forEach((key, theirs) -> voteAt(key).ifPresent(checksum -> {
                         known.put(key, checksum);
                         clearIfEqual(sender, key, checksum, theirs);
-                        if (checksum.contradicts(theirs) && isComparing()) {
+                        if (checksum.contradicts(theirs) && isComparing() && !claim.isTrial()) {
                             report(List.of(sender), key);
                             dispute(key, checksum);
                         }
@@ -377,14 +378,27 @@ public final class HashComparison {
             pollIfNeeded();
         }
         boolean isServing = engine.objection().isEmpty() && !member.hasFailedCall();
-        var run = engine.run().filter(record -> isRunning());
-        return new Testimony(
-                Math.min(member.appliedIndex(), replies.lastConfirmed()),
-                Checksum.encode(known),
-                isServing,
-                hasDiverged(),
-                run.filter(RunRecord::hasNewCode).isPresent(),
-                isServing && run.filter(RunRecord::remembersReplies).isPresent());
+        long confirmed = Math.min(member.appliedIndex(), replies.lastConfirmed());
+        return new Testimony(confirmed, Checksum.encode(known), isServing, hasDiverged(), past());
+    }
+
+    private Past past() {
+        // A member that has halted cannot release the checksums that it hides, and one that has diverged has deleted
+        // its own.
+        boolean showsReplies = !hasDiverged() && (engine.objection().isEmpty() || !replies.hidesStored());
+        return engine.run()
+                .filter(run -> isRunning())
+                .map(run -> new Past(
+                        run.hasNewCode(),
+                        showsReplies && run.remembersReplies(),
+                        internals.recoveredTerm(),
+                        run.settledTerm()))
+                .orElse(new Past(false, false, 0, 0));
+    }
+
+    /** Returns whether this member has other code than when it last served. */
+    private boolean isOnTrial() {
+        return engine.run().filter(RunRecord::hasNewCode).isPresent();
     }
 
     private boolean hasDiverged() {
@@ -403,8 +417,8 @@ public final class HashComparison {
     private Promise<Census> ask(List<String> others, NavigableMap<Long, Checksum> checksums) {
         long before = convictedIndex;
         var claim = quarantine.isHalted()
-                ? new Claim(new byte[0], false)
-                : new Claim(Checksum.encode(checksums), hasDiverged());
+                ? new Claim(Checksum.encode(quarantine.givenReplies()), false, false)
+                : new Claim(Checksum.encode(checksums), hasDiverged(), isOnTrial() && !hasDiverged());
         return witnesses.ask(others, claim).map(census -> {
             if (isComparing() && before == convictedIndex) {
                 count(census, checksums);
@@ -501,11 +515,12 @@ public final class HashComparison {
         long index = Math.abs(key);
         var dissenters = dispute.dissenters();
         var winners = dispute.winners(witnesses::isMajority);
+        var given = givenReplies(key, dispute, census);
         if (dissenters.isEmpty()) {
             disputes.remove(key);
-        } else if (winners.isEmpty() && isReplayOfGivenReplies(key, dispute, census)) {
+        } else if (given.isPresent() && (winners.isEmpty() || isOnTrial())) {
             disputes.remove(key);
-            var unused = engine.survivesChangedReplies(index);
+            var unused = engine.survivesChangedReplies(index, given.get());
         } else if (!report(dissenters, key) || dispute.isWon(witnesses::isMajority)) {
             disputes.remove(key);
         } else if (winners.isPresent()) {
@@ -516,17 +531,20 @@ public final class HashComparison {
     }
 
     /**
-     * Returns whether only the other side has a record of an entry from before this member's start. All members may have been given
-     * a new program, and only the former leader then knows what its clients were told.
+     * Returns the checksum of the other side, if only that has a record of an entry from before this member's start or its new code.
+     * All members may have been given a new program, and only the former leader then knows what its clients were told.
      */
-    private boolean isReplayOfGivenReplies(long key, Dispute dispute, Census census) {
-        return key > 0
-                && key <= internals.recoveredIndex()
+    private Optional<Checksum> givenReplies(long key, Dispute dispute, Census census) {
+        boolean isReplay = key > 0
+                && (key <= internals.recoveredIndex() || isOnTrial())
                 && replies.confirmed(key).isEmpty()
-                && !isUnproven
-                && dispute.dissenters().stream()
-                        .anyMatch(other -> !census.hasDiverged(other)
-                                && dispute.alliesAgainst(other).stream().allMatch(census::hasDiverged));
+                && !isUnproven;
+        return dispute.dissenters().stream()
+                .filter(other -> isReplay
+                        && !census.hasDiverged(other)
+                        && dispute.alliesAgainst(other).stream().allMatch(census::hasDiverged))
+                .findFirst()
+                .map(dispute::voteOf);
     }
 
     /** Records that some members differ, and returns whether the policy requires a decision. */
@@ -543,10 +561,14 @@ public final class HashComparison {
     }
 
     private void convict(List<String> majority, long index) {
+        forgetState();
+        quarantine.convict(majority, index);
+    }
+
+    private void forgetState() {
         convictedIndex = raft.status().appliedIndex();
         isUnproven = false;
         disputes.clear();
         own.clear();
-        quarantine.convict(majority, index);
     }
 }

@@ -8,6 +8,7 @@ import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.admin.Peers;
 import dev.gyre.raft.core.RoleName;
+import dev.gyre.raft.engine.Checksum;
 import dev.gyre.raft.engine.Engine;
 import dev.gyre.raft.engine.SnapshotCopy;
 import dev.gyre.raft.group.Promises;
@@ -15,7 +16,9 @@ import dev.gyre.raft.group.ResultFindings;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 
 /**
@@ -24,6 +27,8 @@ import org.slf4j.Logger;
  * <p>While no majority has decided, the member is <em>in doubt</em>, and still applies entries. Once a majority agrees against it, it
  * <em>halts</em>, and replaces its state with that of one of them. It does so once in a process: if it diverges again, the cause is
  * its program. Both conditions are stored, so that a restart does not end them.
+ *
+ * <p>A member whose replay has changed halts too, and may copy the state of any member that has applied that entry as before.
  */
 final class Quarantine {
     private static final Logger log = SafeLogger.of(Quarantine.class);
@@ -43,6 +48,9 @@ final class Quarantine {
 
     /** The members from which a halted state may be repaired. */
     private List<String> sources = List.of();
+
+    /** The checksum of the entry at which a replay has halted, as its clients have had it, by its index. */
+    private final NavigableMap<Long, Checksum> givenReplies = new TreeMap<>();
 
     private long index;
     private boolean isHalted;
@@ -113,10 +121,15 @@ final class Quarantine {
         stop(problem, at);
     }
 
-    /** Takes note that the engine has halted the state because of its replies, which no other member can repair. */
-    void repliesChanged() {
+    /** Takes note that the engine has halted the state because its replies to an entry differ from the given ones. */
+    void repliesChanged(long at, Checksum given) {
+        givenReplies.put(at, given);
         isHalted = true;
         member.stoppedServing();
+    }
+
+    NavigableMap<Long, Checksum> givenReplies() {
+        return givenReplies;
     }
 
     private void stop(Problem problem, long at) {
@@ -146,12 +159,21 @@ final class Quarantine {
         if (raft.status().core().leadership().role() == RoleName.LEADER) {
             var unused = next(serving).map(raft::transferLeadership); // if it fails, the next round tries another
         } else if (isHalted) {
-            next(sources.stream()
-                            .filter(serving::contains)
+            next(serving.stream()
+                            .filter(other -> sources.contains(other) || hasGivenReplies(other, census))
                             .filter(census::compares)
                             .toList())
                     .ifPresent(this::repairFrom);
         }
+    }
+
+    private boolean hasGivenReplies(String other, Witnesses.Census census) {
+        if (wasRepaired || givenReplies.isEmpty()) {
+            return false;
+        }
+        var given = givenReplies.firstEntry();
+        var theirs = census.checksumsOf(other).get(given.getKey()); // a snapshot may have replaced it
+        return census.reachedBy(other) >= given.getKey() && (theirs == null || !theirs.contradicts(given.getValue()));
     }
 
     private Optional<String> next(List<String> candidates) {
@@ -185,7 +207,11 @@ final class Quarantine {
             isHalted = false;
             isRepairing = false;
             var problem = finding(node.nodeId() + " has diverged, and has been repaired with the state of " + source);
-            log.warn("{}: {}", node.nodeId(), problem);
+            log.warn(
+                    "{}: {}",
+                    node.nodeId(),
+                    givenReplies.isEmpty() ? problem : "it has copied the state of " + source + ", and serves again");
+            givenReplies.clear();
             results.reportResumed(problem);
         });
     }

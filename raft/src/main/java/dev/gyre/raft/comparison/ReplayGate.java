@@ -4,15 +4,16 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.Problem;
 import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftProblem;
-import dev.gyre.raft.admin.GroupRequest.Testimony;
+import dev.gyre.raft.admin.GroupRequest.Past;
 import dev.gyre.raft.comparison.Witnesses.Census;
 import dev.gyre.raft.engine.ReplyLog;
 import dev.gyre.raft.engine.RunRecord;
 import dev.gyre.raft.group.GroupInternals;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 
 /**
@@ -57,25 +58,27 @@ final class ReplayGate {
     }
 
     /** Returns why this member must not serve yet, given the answers of the others, of which none has contradicted it. */
-    Optional<Problem> obstacle(Census census) {
+    Optional<Problem> obstacle(Census census, Past own) {
         long index = Math.min(awaited, replies.lastUnrecorded()); // a repair has made it needless
-        if (index == 0 || witnesses.all().stream().anyMatch(other -> census.reachedBy(other) >= index)) {
+        var pasts = census.pasts();
+        pasts.put(node.nodeId(), own);
+        var forgetful = pasts.keySet().stream()
+                .filter(member -> !pasts.get(member).remembersReplies())
+                .toList();
+        if (index == 0
+                || witnesses.all().stream().anyMatch(other -> census.reachedBy(other) >= index)
+                || isSettled(pasts, forgetful)) {
             return report(Optional.empty());
         }
         var absent = witnesses.all().stream()
-                .filter(other -> !census.compares(other))
+                .filter(other -> !pasts.containsKey(other))
                 .toList();
         if (!absent.isEmpty() && node.nowNanos() - sinceNanos < PATIENCE.toNanos()) {
             return Optional.of(RaftProblem.GROUP_STARTING.problem(
                     node.nodeId() + " is waiting for " + absent + " to confirm the replies to the last entries"));
         }
-        boolean isNewCode = run.exists()
-                ? run.hasNewCode()
-                : !census.testifying(Testimony::hasNewCode).isEmpty();
-        var forgetful = new ArrayList<>(census.testifying(testimony -> !testimony.remembersReplies()));
-        if (!run.remembersReplies()) {
-            forgetful.add(node.nodeId());
-        }
+        boolean isNewCode =
+                run.exists() ? run.hasNewCode() : pasts.values().stream().anyMatch(Past::hasNewCode);
         if (!isNewCode || (absent.isEmpty() && forgetful.isEmpty())) {
             return report(Optional.empty());
         }
@@ -90,6 +93,19 @@ final class ReplayGate {
             log.error("{}: {}", node.nodeId(), accepted);
         }
         return report(Optional.empty());
+    }
+
+    /**
+     * Returns whether the last leader has answered, and had applied all that was committed, so that nobody can know further replies.
+     * A later leader could have committed nothing without leaving its term in one of a majority of the logs.
+     */
+    private boolean isSettled(Map<String, Past> pasts, List<String> forgetful) {
+        var reliable = new TreeMap<>(pasts);
+        reliable.keySet().removeAll(forgetful);
+        long lastTerm =
+                reliable.values().stream().mapToLong(Past::lastTerm).max().orElse(0);
+        return witnesses.isMajority(reliable.keySet())
+                && reliable.values().stream().anyMatch(past -> past.settledTerm() >= Math.max(1, lastTerm));
     }
 
     /** Returns the reason why this member waits without a limit, if it does. */

@@ -5,6 +5,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.admin.GroupRequest;
+import dev.gyre.raft.admin.GroupRequest.Past;
 import dev.gyre.raft.admin.GroupRequest.Testimony;
 import dev.gyre.raft.admin.Peers;
 import dev.gyre.raft.engine.Checksum;
@@ -17,7 +18,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /** The other members of a group, which are asked for their checksums. */
 final class Witnesses {
@@ -50,11 +50,11 @@ final class Witnesses {
             return of(member).filter(Testimony::hasDiverged).isPresent();
         }
 
-        /** Returns the members whose testimony meets a condition. */
-        List<String> testifying(Predicate<Testimony> condition) {
-            return answers.keySet().stream()
-                    .filter(member -> of(member).filter(condition).isPresent())
-                    .toList();
+        /** Returns what the members that have testified know of the time before their start. */
+        SortedMap<String, Past> pasts() {
+            var pasts = new TreeMap<String, Past>();
+            answers.forEach((member, answer) -> answer.ifPresent(testimony -> pasts.put(member, testimony.past())));
+            return pasts;
         }
 
         List<String> serving() {

@@ -16,6 +16,7 @@ import dev.gyre.raft.RaftService;
 import dev.gyre.raft.admin.AdministeredGroup;
 import dev.gyre.raft.admin.GroupRequest;
 import dev.gyre.raft.admin.StateAdmin;
+import dev.gyre.raft.core.Position;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.group.GroupInternals;
 import dev.gyre.raft.group.Promises;
@@ -85,8 +86,8 @@ public final class Engine implements StateAdmin {
             return false;
         }
 
-        /** Takes note that the state has halted, because its replies to an entry have changed. */
-        void repliesChanged();
+        /** Takes note that the state has halted, because its replies to an entry differ from the given ones. */
+        void repliesChanged(long index, Checksum given);
 
         /** Compares the checksums that are {@linkplain ReplyLog#hold held}, before a read, which fails if the promise does. */
         Promise<?> confirmReplies();
@@ -127,6 +128,9 @@ public final class Engine implements StateAdmin {
     private boolean isReady = true;
     /** The end of the log when the first entry was delivered, or 0. */
     private long startIndex;
+
+    /** The last term that this process has led, with an index that is not before its first entry. */
+    private Position led = new Position(0, 0);
 
     private Promise<Boolean> savepoint = Promises.ok(true);
     private Optional<StateFailure> reportedFailure = Optional.empty();
@@ -209,7 +213,6 @@ public final class Engine implements StateAdmin {
         admin.manageState(this);
         raft.declareOwnState();
         internals.storeAtStopBy(persistence::savepoint);
-        internals.afterLastReply(this::recordStop);
     }
 
     /**
@@ -243,6 +246,7 @@ public final class Engine implements StateAdmin {
             persistence.snapshotRequested(index);
         } else if (event instanceof RaftEvent.LeaderChanged<?> changed && changed.role() == RoleName.LEADER) {
             persistence.checkLeaderHasLog();
+            led = new Position(raft.status().core().last().index(), changed.term());
         }
     }
 
@@ -287,7 +291,9 @@ public final class Engine implements StateAdmin {
                 () -> placeOf(() -> quota.mayScan() || isLong.getAsBoolean()),
                 checked,
                 result -> {
-                    boolean isValid = !mustMatch || !contradicts(result, given) || survivesChangedReplies(index);
+                    boolean isValid = !mustMatch
+                            || !contradicts(result, given)
+                            || survivesChangedReplies(index, given.orElseThrow());
                     if (isValid && result.isPresent() && !result.get().checksum.equals(given)) {
                         record(index, result.get().checksum);
                     }
@@ -455,28 +461,24 @@ public final class Engine implements StateAdmin {
         return run;
     }
 
-    private void recordStop() {
-        replies.flush();
-        run.ifPresent(RunRecord::stop);
-    }
-
     private Problem repliesChanged(long index) {
         return RaftProblem.REPLIES_CHANGED.problem(
                 "the program of " + node.nodeId() + " gives other replies to the entry at index "
                         + index + " of the group " + group
-                        + " than were given before, so it has changed or is not deterministic. Start the"
-                        + " former program and stop it gracefully, as close() does, which leaves nothing to replay. A Replica can instead keep the former"
+                        + " than were given before, so it has changed or is not deterministic. This member copies the state"
+                        + " of one that still serves. If none does, start the former program at all members"
+                        + " and stop it gracefully, as close() does, which leaves nothing to replay. A Replica can instead keep the former"
                         + " behavior until a higher ReplicaSpec.withVersion is active. To let the change alter what was acknowledged, start"
                         + " with --accept-findings replies-changed");
     }
 
     /** Handles the proof that the replies to an entry have changed: halts the state and returns false, unless that is accepted. */
-    public boolean survivesChangedReplies(long index) {
+    public boolean survivesChangedReplies(long index, Checksum given) {
         var problem = repliesChanged(index);
         var results = internals.results();
         if (results.policy().stopsAt(problem)) {
             halt(problem);
-            driver.repliesChanged();
+            driver.repliesChanged(index, given);
             return false;
         }
         var accepted = RaftProblem.REPLIES_CHANGED.problem(
@@ -758,6 +760,18 @@ public final class Engine implements StateAdmin {
     }
 
     // ---- stopping
+
+    /** Records that the node has stopped gracefully, after its last event. */
+    public void recordStop() {
+        if (raft.isRunning()) {
+            replies.flush();
+            var status = raft.status();
+            long commitIndex = status.core().commitIndex();
+            boolean isSettled =
+                    commitIndex >= led.index() && status.appliedIndex() >= commitIndex && holder.mayCommit();
+            run.ifPresent(record -> record.stop(isSettled ? led.term() : 0));
+        }
+    }
 
     /** Commits and closes a state on disk in the background, after its group has been stopped. */
     public Promise<Boolean> stop() {

@@ -62,6 +62,9 @@ public final class ReplyLog {
     private long lastAdded;
     private long lastUnrecorded;
 
+    /** The last entry of which an earlier process has stored a checksum. */
+    private long lastInherited;
+
     /** @param storage is first called when the group is running */
     ReplyLog(Supplier<Storage> storage, LongSupplier snapshotIndex) {
         this.storage = storage;
@@ -170,6 +173,11 @@ public final class ReplyLog {
         return firstHeld - 1;
     }
 
+    /** Returns whether stored checksums are not shown to others, because they follow one that is held. */
+    public boolean hidesStored() {
+        return firstHeld <= lastInherited;
+    }
+
     boolean holdsAny() {
         return firstHeld != NONE;
     }
@@ -190,6 +198,7 @@ public final class ReplyLog {
                     .sorted(Comparator.comparingLong(generation -> generation.lastIndex))
                     .toList();
             generations.forEach(generation -> read(generation, true));
+            lastInherited = generations.getLast().lastIndex;
         }
     }
 

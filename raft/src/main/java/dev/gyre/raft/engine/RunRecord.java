@@ -27,7 +27,9 @@ public final class RunRecord {
 
     private static final long BOOT = readBoot();
 
-    private record Run(long code, long boot) {}
+    private static final int BYTES = 3 * Long.BYTES;
+
+    private record Run(long code, long boot, long settledTerm) {}
 
     private final Supplier<Storage> storage;
     private final Run current;
@@ -38,7 +40,7 @@ public final class RunRecord {
     /** @param storage is first called when the group is running */
     RunRecord(Supplier<Storage> storage, long code) {
         this.storage = storage;
-        current = new Run(code, BOOT);
+        current = new Run(code, BOOT, 0);
     }
 
     /** A system that does not name its boot may have rebooted before any process. */
@@ -53,7 +55,7 @@ public final class RunRecord {
         }
     }
 
-    /** Returns whether this member has served before, and has not been recorded by release 0.5.0, which has no such file. */
+    /** Returns whether this member has served before. Release 0.5.0 leaves no record of that. */
     public boolean exists() {
         return stored().isPresent();
     }
@@ -69,12 +71,17 @@ public final class RunRecord {
                 .isPresent();
     }
 
+    /** Returns a term that this member has led, and up to which nothing was committed that it had not applied when it stopped, or 0. */
+    public long settledTerm() {
+        return stored().map(Run::settledTerm).orElse(0L);
+    }
+
     private Optional<Run> stored() {
         if (!isLoaded && storage.get().list().contains(StoredLogs.RUN)) {
             try (var file = storage.get().open(StoredLogs.RUN)) {
-                var bytes = ByteBuffer.allocate(2 * Long.BYTES);
+                var bytes = ByteBuffer.allocate(BYTES);
                 if (file.read(0, bytes) == bytes.capacity()) {
-                    stored = Optional.of(new Run(bytes.flip().getLong(), bytes.getLong()));
+                    stored = Optional.of(new Run(bytes.flip().getLong(), bytes.getLong(), bytes.getLong()));
                 }
             }
         }
@@ -92,7 +99,7 @@ public final class RunRecord {
         isLoaded = true;
         var files = storage.get();
         var file = files.open(StoredLogs.RUN);
-        file.write(0, encode(current.boot));
+        file.write(0, encode(current));
         return file.sync()
                 .then(contents -> {
                     file.close();
@@ -110,18 +117,19 @@ public final class RunRecord {
     }
 
     /** Records that no further reply leaves. If that is lost, the next process only assumes a power loss. */
-    void stop() {
+    void stop(long settledTerm) {
         if (isServing) {
             try (var file = storage.get().open(StoredLogs.RUN)) {
-                file.write(0, encode(STOPPED));
+                file.write(0, encode(new Run(current.code, STOPPED, settledTerm)));
             }
         }
     }
 
-    private ByteBuffer encode(long boot) {
-        return ByteBuffer.allocate(2 * Long.BYTES)
-                .putLong(current.code)
-                .putLong(boot)
+    private static ByteBuffer encode(Run run) {
+        return ByteBuffer.allocate(BYTES)
+                .putLong(run.code)
+                .putLong(run.boot)
+                .putLong(run.settledTerm)
                 .flip();
     }
 }

@@ -174,14 +174,18 @@ public final class Group<E> implements JoiningReplica<E> {
     private Notice.LeadershipChanged leadership = new Notice.LeadershipChanged(RoleName.FOLLOWER, 0, Optional.empty());
     private Supplier<Optional<Problem>> nodeCheck = Optional::empty;
     private Supplier<Promise<?>> storeAtStop = this::askForLastSnapshot;
-    private Runnable afterLastReply = () -> {};
+
+    /** Whether the service stores its state at a stop without further events, and whether that has ended their delivery. */
+    private boolean mayEndDelivery;
+
+    private boolean hasDeliveryEnded;
     private boolean isProbed;
 
     /** Whether the state may be wrong, so that this replica must not pass it on, and had better not lead. */
     private boolean isWithholding;
 
     /** The end of the log with which this replica has started. */
-    private long recoveredIndex;
+    private Position recovered = new Position(0, 0);
 
     private boolean awaitsTurnEnd;
 
@@ -285,7 +289,7 @@ public final class Group<E> implements JoiningReplica<E> {
             readiness.awaitCatchUp();
         }
         var core = createCore(storage, state);
-        recoveredIndex = core.lastIndex();
+        recovered = core.status().last();
         var damageReporter = new DamageReporter(label, shared.monitoring(), name(), storage.damages());
         damageReporter.reportLoss(core.lastIndex(), storage.lacksUpTo());
         var filter = MessageFilter.start(shared, options, core, storage, state, logWriter, new GuardedReplica());
@@ -480,8 +484,8 @@ public final class Group<E> implements JoiningReplica<E> {
         return files.get();
     }
 
-    long recoveredIndex() {
-        return recoveredIndex;
+    Position recovered() {
+        return recovered;
     }
 
     int groupsOfNode() {
@@ -844,16 +848,15 @@ public final class Group<E> implements JoiningReplica<E> {
     /** Replaces the request for a snapshot at a graceful stop with an action, whose promise ends the wait for that snapshot. */
     public void storeAtStopBy(Supplier<Promise<?>> action) {
         storeAtStop = action;
-    }
-
-    void afterLastReply(Runnable action) {
-        afterLastReply = action;
+        mayEndDelivery = true;
     }
 
     /** Begins a snapshot of all that has been delivered, and returns the test of whether the stop need no longer wait for it. */
     public BooleanSupplier storeState() {
-        if (isRunning()) {
-            afterLastReply.run();
+        if (mayEndDelivery) {
+            hasDeliveryEnded = true;
+            applyQueue.hold(
+                    new Promise<>()); // the next program would have to repeat an entry that follows the snapshot
         }
         long index = applyQueue.stateIndex();
         BooleanSupplier isCovered =
@@ -885,7 +888,7 @@ public final class Group<E> implements JoiningReplica<E> {
 
     /** Returns whether the enclosing service has processed all events of this group. */
     public boolean isDrained() {
-        return applyQueue.isEmpty();
+        return hasDeliveryEnded || applyQueue.isEmpty();
     }
 
     /** Reports all open proposals as failed or unknown, and fails all reads. */

@@ -148,11 +148,6 @@ public final class GroupInternals {
         group.storeAtStopBy(action);
     }
 
-    /** Sets the action that runs when the node stops gracefully, after the last reply of this group. */
-    public void afterLastReply(Runnable action) {
-        group.afterLastReply(action);
-    }
-
     /** Sets whether this node sends no snapshots and lets the others lead, because its state may be wrong. */
     public void withholdState(boolean isWithheld) {
         group.withholdState(isWithheld);
@@ -168,9 +163,14 @@ public final class GroupInternals {
         return group.files();
     }
 
+    /** Returns the term of the entry at {@link #recoveredIndex}. */
+    public long recoveredTerm() {
+        return group.recovered().term();
+    }
+
     /** Returns the last entry that the log had when the group started at this node. */
     public long recoveredIndex() {
-        return group.recoveredIndex();
+        return group.recovered().index();
     }
 
     /** Returns the number of groups that this node runs. */

@@ -229,8 +229,8 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
         }
 
         @Override
-        public void repliesChanged() {
-            hashes.repliesChanged();
+        public void repliesChanged(long index, Checksum given) {
+            hashes.repliesChanged(index, given);
         }
 
         @Override
@@ -318,7 +318,7 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
         switch (event) {
             case Event.Received(var message) -> receive(message, network);
             case Event.Signal(var signal) -> follow(signal, network);
-            case Event.EndOfInput() -> {}
+            case Event.EndOfInput() -> engine.recordStop();
         }
     }
 

@@ -22,6 +22,7 @@ import dev.gyre.raft.admin.AdministeredGroup;
 import dev.gyre.raft.comparison.ComparedMember;
 import dev.gyre.raft.comparison.HashComparison;
 import dev.gyre.raft.engine.Attempt;
+import dev.gyre.raft.engine.Checksum;
 import dev.gyre.raft.engine.Control;
 import dev.gyre.raft.engine.Engine;
 import dev.gyre.raft.engine.State;
@@ -245,8 +246,8 @@ public final class Member<C, R, S extends Machine<C, R>> {
         }
 
         @Override
-        public void repliesChanged() {
-            hashes.repliesChanged();
+        public void repliesChanged(long index, Checksum given) {
+            hashes.repliesChanged(index, given);
         }
 
         @Override
@@ -520,6 +521,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
     /** Commits and closes the machine, when the node has handled its last event. */
     void shutDown() {
         leadership.suspend(NodeProblem.NODE_STOPPING.problem("the node is shutting down"));
+        engine.recordStop();
         try {
             engine.close(true);
         } catch (IOException e) {

@@ -31,7 +31,6 @@ import org.awaitility.core.ConditionTimeoutException;
  * output is exact. The arguments are the folder of the chart and an empty folder for data and logs.
  */
 public final class Story {
-    /** The name begins with "c", which the id of a node must not. */
     private static final String JOB = "counts";
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
