@@ -1,5 +1,6 @@
 package dev.gyre.core.library;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
@@ -21,7 +22,7 @@ class ProgramJarsTest {
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
         manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, classPath);
         var path = folder.toRealPath().resolve(name);
-        Files.createDirectories(path.getParent());
+        Files.createDirectories(requireNonNull(path.getParent()));
         new JarOutputStream(Files.newOutputStream(path), manifest).close();
         return path;
     }
@@ -33,6 +34,8 @@ class ProgramJarsTest {
         var module = jar("modules/m.jar", "");
         var classPath = app + File.pathSeparator + Files.writeString(folder.resolve("notes.txt"), "no jar");
 
-        assertThat(ProgramJars.of(classPath, module.getParent().toString())).containsExactly(app, library, module);
+        assertThat(ProgramJars.of(
+                        classPath, folder.toRealPath().resolve("modules").toString()))
+                .containsExactly(app, library, module);
     }
 }

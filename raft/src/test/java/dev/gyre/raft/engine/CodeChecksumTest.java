@@ -1,5 +1,6 @@
 package dev.gyre.raft.engine;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.URL;
@@ -16,8 +17,8 @@ class CodeChecksumTest {
     private static long checksum(Path root, String further, String content) throws Exception {
         var name = Machine.class.getName().replace('.', '/') + ".class";
         var folder = Files.createTempDirectory(root, "classes");
-        Files.createDirectories(folder.resolve(name).getParent());
-        try (var in = Machine.class.getResourceAsStream("/" + name)) {
+        Files.createDirectories(folder.resolve(Machine.class.getPackageName().replace('.', '/')));
+        try (var in = requireNonNull(Machine.class.getResourceAsStream("/" + name))) {
             Files.copy(in, folder.resolve(name));
         }
         Files.writeString(folder.resolve(further), content);
