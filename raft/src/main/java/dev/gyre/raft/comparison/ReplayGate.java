@@ -62,8 +62,9 @@ final class ReplayGate {
         long index = Math.min(awaited, replies.lastUnrecorded()); // a repair has made it needless
         var pasts = census.pasts();
         pasts.put(node.nodeId(), own);
-        var forgetful = pasts.keySet().stream()
-                .filter(member -> !pasts.get(member).remembersReplies())
+        var forgetful = pasts.entrySet().stream()
+                .filter(member -> !member.getValue().remembersReplies())
+                .map(Map.Entry::getKey)
                 .toList();
         if (index == 0
                 || witnesses.all().stream().anyMatch(other -> census.reachedBy(other) >= index)
