@@ -30,6 +30,9 @@ public final class SnapshotPartWriter {
 
     private static final int FIRST_SLICE = 1 << 12;
 
+    /** The buffer of a larger slice is given away, so that the heap need not hold a large key group twice. */
+    private static final int MAX_COPIED = 4 << 20;
+
     private final String object;
     private final List<ByteBuffer> slices = new ArrayList<>();
     private final List<SectionRef> sections = new ArrayList<>();
@@ -126,9 +129,14 @@ public final class SnapshotPartWriter {
     }
 
     private void cut() {
-        slices.add(ByteBuffer.wrap(slice.toBytes()).asReadOnlyBuffer());
         ended += slice.size();
-        slice.clear();
+        if (slice.size() > MAX_COPIED) {
+            slices.add(slice.buffer());
+            slice = new BytesOut(FIRST_SLICE, BytesOut.MAX_BYTES);
+        } else {
+            slices.add(ByteBuffer.wrap(slice.toBytes()).asReadOnlyBuffer());
+            slice.clear();
+        }
     }
 
     /**

@@ -32,7 +32,8 @@ public final class HeapWatch {
 
     static final String ADVICE_ON_HEAP =
             "Keyed state moves to disk if its directory can be written, but its index, broadcast state and"
-                    + " unanswered lookups stay on the heap, and so do snapshots unless they go to a folder or a bucket: raise"
+                    + " unanswered lookups stay on the heap, and so do snapshots unless they go to a folder or a bucket."
+                    + " So does all state of one key while it is stored, which matters if a few keys are very large: raise"
                     + " -Xmx, spread the job over more processes, let state expire with ttlMap, timers or windows, or keep"
                     + " it on disk with JobSettings.withState(StateStorage.rocksDb())";
 

@@ -110,7 +110,7 @@ final class RescaleParticipant {
     }
 
     /** Reports a finished portion. The leading worker also announces the next one when all workers have reported. */
-    void advance() {
+    void advance(long nowNanos) {
         if (schedule.isLast()) {
             return;
         }
@@ -126,7 +126,7 @@ final class RescaleParticipant {
             }
         }
         if (sizer != null && sizer.isPortionDone()) {
-            var next = new Frame.Migrate(generation, version, schedule.movedAfter(sizer.nextSize()));
+            var next = new Frame.Migrate(generation, version, schedule.movedAfter(sizer.nextSize(nowNanos)));
             for (int worker : participants()) {
                 if (worker != workerId) {
                     output.send(worker, next);

@@ -84,7 +84,7 @@ class SnapshotPartTest {
     @Test
     void largeSectionsAreWrittenInSlices() {
         var writer = new SnapshotPartWriter("part-1");
-        var large = SnapshotStoreTest.random(3 << 20);
+        var large = SnapshotStoreTest.random(5 << 20);
         section(writer, "a", 0, large);
         section(writer, "a", 1, new byte[] {1});
         section(writer, "a", 2, large);
@@ -93,6 +93,7 @@ class SnapshotPartTest {
         var part = now(SnapshotPart.open(store, now(store.put("part-1", slices))));
         assertThat(now(part.read(part.sections().get(2)))).isEqualTo(large);
         assertThat(now(part.read(part.sections().get(1)))).containsExactly(1);
+        assertThat(now(part.read(part.sections().get(0)))).isEqualTo(large);
     }
 
     @Test

@@ -83,13 +83,27 @@ class MigrationScheduleTest {
         assertThat(portion(pace, 20_000_000)).isEqualTo(2); // a thousand groups in 512 portions are two each
     }
 
+    @Test
+    void portionsAreMoreWorkWhereEachWaitsForTheNetwork() {
+        var pace = new PortionSizer(100);
+        assertThat(portion(pace, 3_000_000, 0)).isEqualTo(1);
+        assertThat(portion(pace, 3_000_000, 200_000_000)).isEqualTo(2);
+        assertThat(portion(pace, 12_000_000, 400_000_000)).isEqualTo(4);
+        assertThat(portion(pace, 48_000_000, 700_000_000)).isEqualTo(4);
+        assertThat(portion(pace, 12_000_000, 715_000_000)).isEqualTo(2); // the network was only busy
+    }
+
     private static int portion(PortionSizer pace, long workNanos) {
+        return portion(pace, workNanos, 0);
+    }
+
+    private static int portion(PortionSizer pace, long workNanos, long endNanos) {
         pace.begin(List.of(0, 1));
         pace.migrated(1, workNanos);
         assertThat(pace.isPortionDone()).isFalse();
         pace.migrated(0, 0);
         assertThat(pace.isPortionDone()).isTrue();
-        return pace.nextSize();
+        return pace.nextSize(endNanos);
     }
 
     private static List<Integer> owners(Assignment assignment) {
