@@ -17,6 +17,7 @@ final class GrowingSource<T> implements Source<T> {
     private final TreeMap<String, Integer> read = new TreeMap<>();
     private final IntSupplier batchSizes;
     private boolean isFinished;
+    private boolean isPaused;
 
     GrowingSource(IntSupplier batchSizes, List<String> partitions) {
         this.batchSizes = batchSizes;
@@ -25,6 +26,11 @@ final class GrowingSource<T> implements Source<T> {
 
     synchronized void append(String partition, List<T> more) {
         Objects.requireNonNull(records.get(partition)).addAll(more);
+    }
+
+    /** Sets whether the partitions withhold their records. */
+    synchronized void setPaused(boolean value) {
+        isPaused = value;
     }
 
     /** Has each partition finish together with its last batch. */
@@ -54,6 +60,9 @@ final class GrowingSource<T> implements Source<T> {
             @Override
             public Polled poll(Output<T> out, int max) {
                 synchronized (GrowingSource.this) {
+                    if (isPaused) {
+                        return Polled.later(Duration.ofMillis(1));
+                    }
                     var all = Objects.requireNonNull(records.get(name));
                     for (int left = batchSizes.getAsInt(); left > 0 && next < all.size(); left--) {
                         out.emit(all.get(next++));

@@ -1,6 +1,7 @@
 package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.control.Answer;
@@ -127,12 +128,23 @@ class InterruptedEventTimeTest {
                         }));
             });
             var settings = JobSettings.workers(1 + random.nextInt(3));
-            return LocalJob.start(
+            // After a restart, the watermark stands still until the source has been listed, so a record could escape
+            // it.
+            boolean awaitsWatermark = !isStrict && !latest.isEmpty();
+            source.setPaused(awaitsWatermark);
+            var running = LocalJob.start(
                     job,
                     settings.withMaxWorkers(3)
                             .withRestarts(0)
                             .withDataDir(folder)
                             .withSnapshotInterval(Duration.ofHours(1)));
+            if (awaitsWatermark) {
+                await().until(() -> running.metrics().operators().stream()
+                        .anyMatch(operator -> operator.stage().equals("events")
+                                && operator.watermarkNanos().isPresent()));
+                source.setPaused(false);
+            }
+            return running;
         }
 
         /** Appends records to each partition. The first is often late, which tests what the partition remembers. */
