@@ -13,6 +13,9 @@ public interface BatchLoop {
 
     /** The implementation, of which each input of a stage has its own {@linkplain SpecialisedClass copy}. */
     final class Loop implements BatchLoop {
+        /** The state of more records would leave the processor's caches, of addresses too, before it is used. */
+        private static final int PREFETCHED_RECORDS = 16;
+
         private final Operator head;
 
         public Loop(Operator head) {
@@ -21,6 +24,12 @@ public interface BatchLoop {
 
         @Override
         public void feed(Batch batch, int from, int to) {
+            for (int at = from; at < to; at += PREFETCHED_RECORDS) {
+                feedRun(batch, at, Math.min(to, at + PREFETCHED_RECORDS));
+            }
+        }
+
+        private void feedRun(Batch batch, int from, int to) {
             head.prefetch(batch, from, to);
             boolean hasLongKeys = batch.hasLongKeys();
             int i = from;
