@@ -42,6 +42,29 @@ public final class ProgramJars {
         }
     }
 
+    /** Returns the jar from which a class comes, or the class files beside it if it comes from a folder. */
+    public static List<Path> ofClass(Class<?> type) {
+        var source = type.getProtectionDomain().getCodeSource();
+        var location = source == null ? null : source.getLocation();
+        if (location == null || !location.getProtocol().equals("file")) {
+            return List.of(); // such as a jar within a jar of the process
+        }
+        try {
+            var root = Path.of(location.toURI());
+            return Files.isDirectory(root) ? classFiles(root, type) : List.of(root);
+        } catch (IOException | URISyntaxException e) {
+            throw new IllegalStateException("the code of " + type.getName() + " cannot be read: " + e, e);
+        }
+    }
+
+    /** The folder may be the working directory, so only that of the topmost package is searched. */
+    private static List<Path> classFiles(Path folder, Class<?> type) throws IOException {
+        var topmost = type.getPackageName().split("\\.", 2)[0];
+        try (var files = Files.walk(folder.resolve(topmost), topmost.isEmpty() ? 1 : Integer.MAX_VALUE)) {
+            return files.filter(file -> file.toString().endsWith(".class")).toList();
+        }
+    }
+
     static List<Path> of(String classPath, String modulePath) throws IOException {
         Set<Path> jars = new LinkedHashSet<>();
         for (var entry : entries(classPath)) {

@@ -25,6 +25,9 @@ public final class RunRecord {
     /** Replaces the boot when the process has stopped gracefully. */
     private static final long STOPPED = 0;
 
+    /** Replaces the boot of a system that does not name it, and so may have rebooted before any process. Real ones are odd. */
+    private static final long UNKNOWN = 2;
+
     private static final long BOOT = readBoot();
 
     private static final int BYTES = 3 * Long.BYTES;
@@ -43,13 +46,12 @@ public final class RunRecord {
         current = new Run(code, BOOT, 0);
     }
 
-    /** A system that does not name its boot may have rebooted before any process. */
     private static long readBoot() {
+        if (!Files.isReadable(BOOT_ID)) {
+            return UNKNOWN;
+        }
         try {
-            var id = Files.isReadable(BOOT_ID)
-                    ? UUID.fromString(Files.readString(BOOT_ID).strip())
-                    : UUID.randomUUID();
-            return id.getLeastSignificantBits() | 1;
+            return UUID.fromString(Files.readString(BOOT_ID).strip()).getLeastSignificantBits() | 1;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -67,7 +69,7 @@ public final class RunRecord {
 
     /** Returns whether this member is known to have the checksum of every reply that it has given since its snapshot. */
     public boolean remembersReplies() {
-        return stored().filter(run -> run.boot == STOPPED || run.boot == current.boot)
+        return stored().filter(run -> run.boot == STOPPED || (run.boot == current.boot && run.boot != UNKNOWN))
                 .isPresent();
     }
 
