@@ -48,7 +48,6 @@ class LayersTest {
             "dev.gyre.core.simulation.ScenarioRunner",
             "dev.gyre.core.simulation.ScenarioScript",
             "dev.gyre.core.simulation.ScenarioWorld",
-            "dev.gyre.core.simulation.FaultSettings",
             "dev.gyre.core.simulation.SimulatedRole",
             "dev.gyre.core.simulation.SimulatedClient",
             "dev.gyre.core.simulation.Roles",

@@ -68,7 +68,7 @@ public interface SimulationHooks {
      * }</pre>
      *
      * <p>The service must stay correct whatever the result is. Each seed enables some of the points, and these fire at
-     * random while the fault {@link dev.gyre.core.simulation.ExtraFaultKind#FAULT_POINTS} is active.
+     * random while the fault {@code fault-points} is active.
      *
      * @param name a constant that identifies the point in reports
      * @since 0.3.0

@@ -3,13 +3,13 @@ package dev.gyre.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.codec.ErrorBody;
 import dev.gyre.core.host.LocalHost;
 import dev.gyre.core.host.StreamCluster;
 import dev.gyre.core.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -78,7 +78,7 @@ class DefiniteErrorTest {
         var outcomes = new ArrayList<Outcome<Msg>>();
         Simulation.<Msg, Void>of(Msg.class, node -> DefiniteErrorTest::step)
                 .nodes(3)
-                .faults(Set.of())
+                .faults(FaultPlan.NONE)
                 .sweep(
                         1,
                         1,

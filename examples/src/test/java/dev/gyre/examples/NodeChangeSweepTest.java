@@ -14,7 +14,6 @@ import dev.gyre.core.config.SettingValues;
 import dev.gyre.core.health.Health;
 import dev.gyre.core.health.Severity;
 import dev.gyre.core.simulation.Fault;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.SimulatedClient;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
@@ -87,7 +86,7 @@ class NodeChangeSweepTest {
             var world = new World();
             Simulation.of(Msg.class, world::start)
                     .nodes(NODES.size())
-                    .faults(FaultKind.USUAL)
+                    .nemesis("all")
                     .shrinkRuns(0)
                     .chaos(Duration.ofSeconds(30))
                     .settle(Duration.ofMinutes(5))

@@ -7,7 +7,6 @@ import dev.gyre.admin.Cluster;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.ServiceFactory;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.SimulatedClient;
 import dev.gyre.core.simulation.Simulation;
@@ -151,7 +150,7 @@ class ServiceBackupTest {
     void restoreUnderFaultsReachesEveryMemberOnce() {
         Seeds.of(6, 300)
                 .forEachInParallel(seed -> simulation(node -> new Ledger(node, 100))
-                        .faults(FaultKind.USUAL)
+                        .nemesis("all")
                         .run(seed, run -> {
                             var operator = new Operator(run);
                             var audits = new ArrayList<Msg>();

@@ -50,7 +50,7 @@ public final class SimulationExtension implements ParameterResolver, AfterTestEx
     /** The key that is in the store of a test once it has run a seed. */
     private static final String HAS_RUN = "has run";
 
-    /** The key of the transcript that is compared with a second JVM. It stays empty unless the simulation is thorough. */
+    /** The key of the transcript that is compared with a second JVM. It stays empty unless the test runs a sweep. */
     private static final String TRANSCRIPT = "transcript";
 
     private static final String RUNNING = "simulation.running(Msg.class, MyNode::new)";

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * {@linkplain Simulation#repeatEvery not deterministic}, or if a
  * {@linkplain dev.gyre.core.simulation.SimulationRun#sometimes sometimes assertion} holds in no seed.
  *
- * <p>If the simulation is {@linkplain Simulation#thorough thorough}, the test then runs its first seeds again in a second JVM.
+ * <p>The test then runs its first seeds again in a second JVM.
  * That takes a few seconds, and finds a dependence on the order of {@code Set.of} or {@code Map.of}, which is the same
  * throughout one JVM. The configuration parameter {@value SimulationExtension#SECOND_JVM} set to {@code false} turns it off.
  *

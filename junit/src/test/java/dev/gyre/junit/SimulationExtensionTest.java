@@ -50,25 +50,23 @@ class SimulationExtensionTest {
         }
     }
 
-    /** A thorough test whose node depends on the order of a set. */
+    /** A test whose node depends on the order of a set. */
     static class Unordered {
         @SimulationTest(seeds = 2)
         void nothing(Simulation<?, ?> simulation) {
             simulation
                     .running(Counter.Msg.class, Counter::new)
-                    .thorough()
                     .test(run -> Set.of("n0", "n1")
                             .forEach(node -> run.client().call(node, new Counter.Msg.Read(), Duration.ofSeconds(1))));
         }
     }
 
-    /** A thorough test that is deterministic. */
+    /** A test that is deterministic. */
     static class Ordered {
         @SimulationTest(seeds = 5)
         void nothing(Simulation<?, ?> simulation) {
             simulation
                     .running(Counter.Msg.class, Counter::new)
-                    .thorough()
                     .test(run -> run.client().call(run.anyNode(), new Counter.Msg.Read(), Duration.ofSeconds(1)));
         }
     }
@@ -152,7 +150,7 @@ class SimulationExtensionTest {
 
     @Test
     @Slow
-    void thoroughTestFailsIfItDiffersInASecondJvm() {
+    void testFailsIfItDiffersInASecondJvm() {
         var inSecondJvm = Map.of(SimulationExtension.SECOND_JVM, "true");
 
         assertThat(run(Unordered.class, inSecondJvm).orElseThrow())

@@ -3,7 +3,6 @@ package dev.gyre.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.simulation.Fault;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Scenario;
 import dev.gyre.core.simulation.Simulation;
@@ -15,7 +14,6 @@ import dev.gyre.testsupport.EveryCommit;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -36,7 +34,7 @@ class AdmittingGroupTest {
     private RaftOptions<HostPut> options = OPTIONS;
     private Probe.All probes = new Probe.All(List.of());
 
-    private void play(long seed, int nodes, Set<FaultKind> faults, Scenario<HostMessage> scenario) {
+    private void play(long seed, int nodes, List<String> faults, Scenario<HostMessage> scenario) {
         emptied.clear();
         probes = new Probe.All(List.of(options));
         probes.before = node -> {
@@ -46,7 +44,7 @@ class AdmittingGroupTest {
         };
         Simulation.<HostMessage, Runnable>of(HostMessage.class, probes::start)
                 .nodes(nodes)
-                .faults(faults)
+                .nemesis(faults.toArray(String[]::new))
                 .latency(Latency.exponential(Duration.ofMillis(1)))
                 .chaos(Duration.ofSeconds(14))
                 .settle(Duration.ofSeconds(10))
@@ -82,7 +80,7 @@ class AdmittingGroupTest {
     @Sweep
     void groupKeepsAllEntriesWhileItsNodesLoseTheirLogsInTurn() {
         SEEDS.forEach(seed -> {
-            play(seed, 5, EnumSet.noneOf(FaultKind.class), run -> {
+            play(seed, 5, List.of(), run -> {
                 for (int i = 0; i < 5; i++) {
                     var node = "n" + i;
                     run.after(Duration.ofSeconds(1 + 2 * i), () -> propose(run, node));
@@ -101,7 +99,7 @@ class AdmittingGroupTest {
             play(
                     seed,
                     5,
-                    EnumSet.of(FaultKind.LOSS, FaultKind.DUPLICATION, FaultKind.PAUSE, FaultKind.SLOW_DISK),
+                    List.of("loss", "duplicate", "pause", "slow-disk"),
                     run -> {
                         run.after(Duration.ofSeconds(2), () -> propose(run, "n0"));
                         run.after(Duration.ofSeconds(5), () -> loseDisk(run, "n0"));
@@ -116,7 +114,7 @@ class AdmittingGroupTest {
     @Test
     void nodeThatLosesItsLogTwiceIsAMemberThroughout() {
         var all = List.of("n0", "n1", "n2");
-        play(1, 3, EnumSet.noneOf(FaultKind.class), run -> {
+        play(1, 3, List.of(), run -> {
             run.after(Duration.ofSeconds(1), () -> propose(run, "n0"));
             run.after(Duration.ofSeconds(2), () -> loseDisk(run, "n2"));
             run.after(Duration.ofSeconds(5), () -> loseDisk(run, "n2"));
@@ -134,7 +132,7 @@ class AdmittingGroupTest {
     /** Two of three nodes have lost committed entries. Only the third has them, and it has no quorum alone. */
     @Test
     void majorityWithoutLogsFoundsNoNewGroupWhileAMemberIsRunning() {
-        play(1, 3, EnumSet.noneOf(FaultKind.class), run -> {
+        play(1, 3, List.of(), run -> {
             run.after(Duration.ofSeconds(1), () -> propose(run, "n0"));
             run.after(Duration.ofSeconds(2), () -> {
                 loseDisk(run, "n0");
@@ -148,7 +146,7 @@ class AdmittingGroupTest {
 
     @Test
     void removedNodeStaysOutUntilItIsAdded() {
-        play(1, 3, EnumSet.noneOf(FaultKind.class), run -> {
+        play(1, 3, List.of(), run -> {
             run.after(Duration.ofSeconds(1), () -> probes.leader().raft().removeMember("n2"));
             run.after(Duration.ofSeconds(2), () -> propose(run, "n0"));
             run.after(Duration.ofSeconds(3), () -> loseDisk(run, "n2"));
@@ -165,7 +163,7 @@ class AdmittingGroupTest {
     @Test
     void removalOfASpareOutlastsRestarts() {
         options = OPTIONS.members(Membership.of(List.of("n0", "n1")));
-        play(1, 3, EnumSet.noneOf(FaultKind.class), run -> {
+        play(1, 3, List.of(), run -> {
             run.inject(new Fault.Crash("n2"));
             run.after(Duration.ofSeconds(1), () -> run.inject(new Fault.Restart("n2")));
             run.after(Duration.ofSeconds(3), () -> {
@@ -183,7 +181,7 @@ class AdmittingGroupTest {
 
     @Test
     void groupIsFoundedWithoutANodeThatIsDownAndAdmitsItLater() {
-        play(1, 3, EnumSet.noneOf(FaultKind.class), run -> {
+        play(1, 3, List.of(), run -> {
             run.inject(new Fault.Crash("n2"));
             run.after(Duration.ofSeconds(5), () -> propose(run, "n0"));
             run.after(Duration.ofSeconds(7), () -> run.inject(new Fault.Restart("n2")));

@@ -8,7 +8,6 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Service;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.raft.HostValue.HostPut;
@@ -19,7 +18,6 @@ import dev.gyre.testsupport.FaultMix;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -78,7 +76,7 @@ final class GroupChurnRun {
     /** Runs the simulation, and returns how often each kind of event happened. */
     Map<String, Long> run(long seed) {
         // A flipped bit on one member of three, while another has deleted its replica, may really lose an entry.
-        return run(seed, simulation().faults(EnumSet.complementOf(EnumSet.of(FaultKind.FLIPPED_BIT))));
+        return run(seed, simulation().nemesis("all"));
     }
 
     void runUnderNemesis(long seed) {

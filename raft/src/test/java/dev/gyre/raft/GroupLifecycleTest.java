@@ -11,7 +11,6 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.Service;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.health.Health;
-import dev.gyre.core.simulation.ExtraFault;
 import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Letter;
@@ -477,7 +476,7 @@ class GroupLifecycleTest {
     void newGroupElectsALeaderAlthoughHeartbeatsOfADeletedOneStillArrive(long networkSeed) {
         seed = networkSeed;
         play(G, run -> {
-            run.inject(new ExtraFault.Reordering(0.6, Duration.ofSeconds(2), Duration.ofSeconds(2)));
+            run.inject(new Fault.Reordering(0.6, Duration.ofSeconds(2), Duration.ofSeconds(2)));
             after(run, 2_000, () -> {
                 var deletions = NODES.stream().map(node -> at(node).groups.delete("g"));
                 Promise.all(deletions.toList())

@@ -9,7 +9,6 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Service;
 import dev.gyre.core.health.Health;
-import dev.gyre.core.simulation.ExtraFault;
 import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Simulation;
@@ -156,15 +155,15 @@ class HealthSweepTest {
             long rate = 200L << random.nextInt(7);
             var others = run.nodeIds().stream().filter(other -> !other.equals(node));
             switch (stall) {
-                case HUNG_DISK -> run.inject(new ExtraFault.HungDisk(node, STALL));
+                case HUNG_DISK -> run.inject(new Fault.HungDisk(node, STALL));
                 case STUCK_MACHINE -> {
                     var released = new Promise<Boolean>();
                     server(node).raft.holdDelivery(released);
                     run.after(STALL, () -> released.complete(new Outcome.Ok<>(true)));
                 }
-                case SLOW_OUTPUT -> others.forEach(to -> run.inject(new ExtraFault.NarrowLink(node, to, rate, STALL)));
+                case SLOW_OUTPUT -> others.forEach(to -> run.inject(new Fault.NarrowLink(node, to, rate, STALL)));
                 case SLOW_INPUT ->
-                    others.forEach(from -> run.inject(new ExtraFault.NarrowLink(from, node, rate, STALL)));
+                    others.forEach(from -> run.inject(new Fault.NarrowLink(from, node, rate, STALL)));
                 case LOST_OUTPUT ->
                     others.forEach(to -> {
                         run.inject(new Fault.OneWayCut(node, to));
@@ -220,7 +219,7 @@ class HealthSweepTest {
                             run.nodeIds().stream()
                                     .filter(node -> !node.equals(leader))
                                     .forEach(to -> run.inject(
-                                            new ExtraFault.NarrowLink(leader, to, 400_000, Duration.ofSeconds(3))));
+                                            new Fault.NarrowLink(leader, to, 400_000, Duration.ofSeconds(3))));
                             run.client()
                                     .call(leader, new Msg.Serve(300_000), STALL)
                                     .whenDone(outcomes::add);

@@ -2,17 +2,16 @@ package dev.gyre.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.Event;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Service;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.storage.EntryCodec;
 import dev.gyre.testsupport.EveryCommit;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -48,7 +47,7 @@ class ManyGroupsTest {
         Simulation.<Msg, Runnable>of(Msg.class, this::node)
                 .nodes(3)
                 .chaos(Duration.ofSeconds(2))
-                .faults(EnumSet.noneOf(FaultKind.class))
+                .faults(FaultPlan.NONE)
                 .run(1, run -> run.check(this::checkLeaders));
     }
 

@@ -1,6 +1,5 @@
 package dev.gyre.raft;
 
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.raft.core.Compaction;
 import dev.gyre.raft.core.Limits;
 import dev.gyre.raft.core.Membership;
@@ -9,11 +8,9 @@ import dev.gyre.raft.core.Timing;
 import dev.gyre.raft.storage.EntryCodec;
 import java.time.Duration;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
-import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
@@ -110,13 +107,12 @@ record ServicePlan(
         return kind == Kind.CHURN ? 4 : 3;
     }
 
-    Set<FaultKind> faults() {
-        var faults = kind == Kind.CALM ? EnumSet.noneOf(FaultKind.class) : EnumSet.copyOf(FaultKind.USUAL);
-        if (kind == Kind.LATE) {
-            faults.removeAll(
-                    EnumSet.of(FaultKind.DUPLICATION, FaultKind.SLOW_LINK)); // the run brings them about itself
-        }
-        return faults;
+    List<String> faults() {
+        return switch (kind) {
+            case CALM -> List.of();
+            case LATE -> List.of("all", "-duplicate", "-slow"); // the run brings them about itself
+            default -> List.of("all");
+        };
     }
 
     /** Returns the founders. In a cluster of four nodes, one waits to be added. */

@@ -1,9 +1,7 @@
 package dev.gyre.raft;
 
 import dev.gyre.core.SimulationProblem;
-import dev.gyre.core.simulation.ExtraFaultKind;
 import dev.gyre.core.simulation.Fault;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Report;
 import dev.gyre.core.simulation.SimulatedClient;
@@ -16,10 +14,8 @@ import dev.gyre.raft.HostMessage.HostTransfer;
 import dev.gyre.testsupport.FaultMix;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * The run of one seed. Under faults, clients propose, read, and change members and leaders at all nodes. Afterwards the
@@ -74,8 +70,8 @@ final class ServiceRun {
         var simulation = Simulation.<HostMessage, Runnable>of(HostMessage.class, node -> new GroupHost(node, world))
                 .nodes(plan.nodes())
                 .latency(Latency.exponential(Duration.ofMillis(plan.latencyMillis())))
-                .faults(faults())
-                .extraFaults(extraFaults())
+                
+.nemesis(faults())
                 .chaos(CHAOS)
                 .settle(SETTLE);
         boolean isCalm = plan.kind() == ServicePlan.Kind.CALM;
@@ -90,16 +86,16 @@ final class ServiceRun {
         return simulation.run(seed, this::play);
     }
 
-    private Set<FaultKind> faults() {
-        var faults = plan.faults();
-        return rots && !faults.isEmpty() ? EnumSet.allOf(FaultKind.class) : faults;
-    }
-
     /** A calm plan stays without faults, because its oracle requires every proposal to have a known outcome. */
-    private Set<ExtraFaultKind> extraFaults() {
-        return variant == Variant.EXTRA_FAULTS && plan.kind() != ServicePlan.Kind.CALM
-                ? EnumSet.allOf(ExtraFaultKind.class)
-                : Set.of();
+    private String[] faults() {
+        var faults = new ArrayList<>(plan.faults());
+        if (!faults.isEmpty() && rots) {
+            faults.add("flipped-bit");
+        }
+        if (!faults.isEmpty() && variant == Variant.EXTRA_FAULTS) {
+            faults.addAll(List.of("power", "lost-writes", "leader"));
+        }
+        return faults.toArray(String[]::new);
     }
 
     static void runSeed(long seed) {

@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
-import dev.gyre.core.simulation.ExtraFaultKind;
 import dev.gyre.core.simulation.Fault;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.SimulatedClient;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
@@ -15,7 +13,6 @@ import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -38,8 +35,7 @@ class CatalogueSweepTest {
             var tenants = new Tenants("added", LOST);
             Simulation.of(ReplicaProtocol.class, tenants::start)
                     .nodes(seed % 4 == 0 ? 5 : 3)
-                    .faults(FaultKind.USUAL)
-                    .extraFaults(EnumSet.allOf(ExtraFaultKind.class))
+                    .nemesis("all")
                     .chaos(CHAOS)
                     .settle(Duration.ofMinutes(2))
                     .run(seed, run -> play(run, tenants));

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.simulation.AdminKind;
-import dev.gyre.core.simulation.ExtraFaultKind;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Simulation;
@@ -17,7 +15,6 @@ import dev.gyre.testsupport.FaultMix;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -100,8 +97,7 @@ final class OfficeRun {
         boolean toleratesRot = world.groups().size() == 1 || !needsEveryNode;
         var simulation = Simulation.of(ReplicaProtocol.class, this::replicas)
                 .nodes(founders)
-                .faults(toleratesRot ? EnumSet.allOf(FaultKind.class) : FaultKind.USUAL)
-                .extraFaults(EnumSet.allOf(ExtraFaultKind.class))
+                .nemesis(toleratesRot ? "all,flipped-bit" : "all")
                 .chaos(CHAOS)
                 .settle(Duration.ofSeconds(60));
         if (world.hasMistakes()) {

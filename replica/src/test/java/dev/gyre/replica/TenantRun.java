@@ -10,9 +10,7 @@ import dev.gyre.core.health.Health;
 import dev.gyre.core.health.Severity;
 import dev.gyre.core.simulation.AdminFault;
 import dev.gyre.core.simulation.AdminPlan;
-import dev.gyre.core.simulation.ExtraFaultKind;
 import dev.gyre.core.simulation.Fault;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
@@ -22,7 +20,6 @@ import dev.gyre.raft.shared.GroupCensus;
 import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -113,8 +110,7 @@ final class TenantRun {
             simulation.faults(FaultPlan.NONE);
         } else {
             simulation
-                    .faults(FaultKind.USUAL)
-                    .extraFaults(EnumSet.allOf(ExtraFaultKind.class))
+                    .nemesis("all")
                     .administration(plan());
         }
         try {

@@ -4,6 +4,7 @@ import static dev.gyre.stream.WordFiles.counts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.simulation.Scenario;
@@ -16,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,7 +45,7 @@ class ClusterJobsTest {
                     jobs.accept(node);
                     return (event, network) -> {};
                 })
-                .faults(Set.of())
+                .faults(FaultPlan.NONE)
                 .chaos(Duration.ofSeconds(7))
                 .settle(Duration.ZERO)
                 .run(1, scenario);

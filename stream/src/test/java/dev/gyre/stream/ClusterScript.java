@@ -2,6 +2,7 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
@@ -22,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -81,7 +81,7 @@ final class ClusterScript {
         Simulation.of(Machines.Command.class, machines::boot)
                 .nodes(machineCount)
                 .latency(Latency.exponential(Duration.ofMillis(2)))
-                .faults(Set.of())
+                .faults(FaultPlan.NONE)
                 .chaos(length.plus(STATUS_LEAD))
                 .settle(Duration.ZERO)
                 .run(

@@ -3,6 +3,7 @@ package dev.gyre.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.Problem;
 import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.json.JsonRecords;
@@ -30,7 +31,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -97,8 +97,7 @@ class DiagnosisTest {
                                     .handle());
                     return (event, network) -> {};
                 })
-                .faults(Set.of())
-                .extraFaults(Set.of())
+                .faults(FaultPlan.NONE)
                 .allow(SimulationProblem.EXCEPTION_SURVIVED)
                 .chaos(Duration.ofSeconds(seconds + 1))
                 .settle(Duration.ZERO)

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.core.Administration;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.simulation.Fault;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.SimulatedClient;
 import dev.gyre.core.simulation.Simulation;
@@ -21,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -67,8 +65,8 @@ final class ElasticRun {
     }
 
     /** Runs one seed, and adds what has happened in it to {@code counts}. */
-    static void run(long seed, Set<FaultKind> faults, Map<String, Long> counts) {
-        run(seed, simulation -> simulation.faults(faults), faults.isEmpty(), counts);
+    static void run(long seed, List<String> faults, Map<String, Long> counts) {
+        run(seed, simulation -> simulation.nemesis(faults.toArray(String[]::new)), faults.isEmpty(), counts);
     }
 
     static void runUnderNemesis(long seed) {

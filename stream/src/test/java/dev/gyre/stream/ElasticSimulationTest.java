@@ -2,13 +2,12 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.core.simulation.FaultKind;
+import java.util.List;
 import dev.gyre.testsupport.EveryCommit;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
@@ -21,7 +20,7 @@ class ElasticSimulationTest {
     /** The number of seeds from which every procedure of the operator must have occurred. */
     private static final int SEEDS_FOR_COVERAGE = 100;
 
-    private static Map<String, Long> sweep(Set<FaultKind> faults, Seeds seeds) {
+    private static Map<String, Long> sweep(List<String> faults, Seeds seeds) {
         var counts = new ConcurrentSkipListMap<String, Long>();
         seeds.forEachInParallel(seed -> ElasticRun.run(seed, faults, counts));
         log.info("{}", counts);
@@ -33,7 +32,7 @@ class ElasticSimulationTest {
     @EveryCommit
     void outputIsExactWhileNodesComeAndGoAmidAllFaults() {
         var seeds = Seeds.of(3, 100);
-        var counts = sweep(FaultKind.USUAL, seeds);
+        var counts = sweep(List.of("all"), seeds);
         if (seeds.count() >= SEEDS_FOR_COVERAGE) {
             assertThat(counts)
                     .containsKeys(
@@ -49,7 +48,7 @@ class ElasticSimulationTest {
     @Sweep
     @EveryCommit
     void nodesComeAndGoWithoutARecovery() {
-        sweep(Set.of(), Seeds.of(1, 10).pinned(30));
+        sweep(List.of(), Seeds.of(1, 10).pinned(30));
     }
 
     @Test

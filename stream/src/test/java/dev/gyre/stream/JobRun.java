@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.Outcome;
 import dev.gyre.core.ServiceFactory;
-import dev.gyre.core.simulation.ExtraFaultKind;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Scenario;
 import dev.gyre.core.simulation.SimulatedClient;
@@ -23,7 +21,6 @@ import dev.gyre.stream.transport.SmallLinks;
 import dev.gyre.stream.transport.TransportMode;
 import dev.gyre.testsupport.FaultMix;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,35 +59,24 @@ final class JobRun {
      * @param transport the transport of frames between workers; created for each run, because its encoders have buffers
      * @param faults the faults to inject
      * @param hasStoreOnRaft whether the nodes store snapshots in their own Raft logs
-     * @param extraFaults the extra faults to inject
      */
     record Kind(
             long records,
             int pauseMillis,
             Supplier<TransportMode> transport,
-            Set<FaultKind> faults,
-            boolean hasStoreOnRaft,
-            Set<ExtraFaultKind> extraFaults) {
-        /** Creates a kind without extra faults, as the seeds of the mutants were recorded. */
-        Kind(
-                long records,
-                int pauseMillis,
-                Supplier<TransportMode> transport,
-                Set<FaultKind> faults,
-                boolean hasStoreOnRaft) {
-            this(records, pauseMillis, transport, faults, hasStoreOnRaft, Set.of());
-        }
+            List<String> faults,
+            boolean hasStoreOnRaft) {
 
         /** Passes frames by reference. Messages are reliable and ordered, and nodes crash and pause. */
         static final Kind DIRECT =
-                new Kind(4000, 10, TransportMode.Direct::new, EnumSet.of(FaultKind.CRASH, FaultKind.PAUSE), false);
+                new Kind(4000, 10, TransportMode.Direct::new, List.of("kill", "pause"), false);
 
         /**
          * Sends frames over links with small windows. Messages are reordered, and all faults occur that a node with an
          * intact log must survive.
          */
         static final Kind LINKED =
-                new Kind(1000, 36, () -> SmallLinks.byReference(SmallLinks.SETTINGS), FaultKind.USUAL, false);
+                new Kind(1000, 36, () -> SmallLinks.byReference(SmallLinks.SETTINGS), List.of("all"), false);
 
         /** Sends serialized frames over links with small items, so that states and markers are split into pieces. */
         static final Kind IN_PIECES = new Kind(
@@ -98,21 +84,16 @@ final class JobRun {
                 36,
                 () -> TransportMode.OverLinks.asBytes(
                         SmallLinks.SETTINGS, NumbersJob.WIDE.plan(), NumbersJob.WIDE.types()),
-                FaultKind.USUAL,
+                List.of("all"),
                 false);
 
-        Kind with(Set<FaultKind> others) {
-            return new Kind(records, pauseMillis, transport, others, hasStoreOnRaft, extraFaults);
-        }
-
-        Kind withExtraFaults() {
-            return new Kind(
-                    records, pauseMillis, transport, faults, hasStoreOnRaft, EnumSet.allOf(ExtraFaultKind.class));
+        Kind with(List<String> others) {
+            return new Kind(records, pauseMillis, transport, others, hasStoreOnRaft);
         }
 
         /** Returns a copy of this configuration in which nodes store snapshots in their Raft logs. */
         Kind onRaft() {
-            return new Kind(records, pauseMillis, transport, faults, true, extraFaults);
+            return new Kind(records, pauseMillis, transport, faults, true);
         }
 
         SnapshotStores stores(JobWorld world) {
@@ -211,8 +192,8 @@ final class JobRun {
                 .latency(kind.latency(seed))
                 .chaos(CHAOS)
                 .settle(SETTLE)
-                .faults(kind.faults)
-                .extraFaults(kind.extraFaults);
+                
+.nemesis(kind.faults.toArray(String[]::new));
     }
 
     /** Runs one seed under crashes and pauses, and throws if it fails. */

@@ -1,11 +1,10 @@
 package dev.gyre.stream;
 
-import dev.gyre.core.simulation.FaultKind;
+import java.util.List;
 import dev.gyre.testsupport.EveryCommit;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
-import java.util.EnumSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
@@ -25,7 +24,7 @@ class JobSimulationTest {
     @Sweep
     @Slow
     void outputIsExactWithoutFaults() {
-        var none = EnumSet.noneOf(FaultKind.class);
+        var none = List.<String>of();
         var seeds = Seeds.of(1, 5);
         sweep(JobRun.Kind.DIRECT.with(none), seeds);
         sweep(JobRun.Kind.LINKED.with(none), seeds);
@@ -50,7 +49,7 @@ class JobSimulationTest {
     @Sweep(weight = Sweep.DEEP)
     @Slow
     void outputIsExactThroughPowerLossesAndFaultsAtTheLeader() {
-        sweep(JobRun.Kind.LINKED.onRaft().withExtraFaults(), Seeds.of(1, 40).pinned(279));
+        sweep(JobRun.Kind.LINKED.onRaft().with(List.of("all", "power", "lost-writes", "leader")), Seeds.of(1, 40).pinned(279));
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.Event;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Service;
@@ -32,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
@@ -82,7 +82,7 @@ final class LoadedCluster {
         Simulation.of(JobMessage.class, this::start)
                 .nodes(size)
                 .latency(Latency.exponential(Duration.ofMillis(2)))
-                .faults(Set.of())
+                .faults(FaultPlan.NONE)
                 .chaos(length)
                 .settle(Duration.ZERO)
                 .run(seed, run -> {

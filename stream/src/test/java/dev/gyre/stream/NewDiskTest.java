@@ -2,6 +2,7 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
 import dev.gyre.core.Message;
@@ -11,7 +12,6 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Service;
 import dev.gyre.core.simulation.Fault;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
@@ -21,7 +21,6 @@ import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -98,7 +97,7 @@ class NewDiskTest {
                 .whenDone(outcome -> answers.add(command + " " + outcome));
     }
 
-    private void play(long seed, FaultKind... faults) {
+    private void play(long seed, String... faults) {
         world = new JobWorld(2500, 36);
         answers.clear();
         emptied.clear();
@@ -106,7 +105,7 @@ class NewDiskTest {
         Simulation.of(Msg.class, this::start)
                 .nodes(6)
                 .latency(Latency.exponential(Duration.ofMillis(2)))
-                .faults(faults.length == 0 ? EnumSet.noneOf(FaultKind.class) : EnumSet.copyOf(List.of(faults)))
+                .nemesis(faults)
                 .chaos(Duration.ofSeconds(17))
                 .settle(Duration.ofSeconds(20))
                 .run(seed, run -> {
@@ -143,7 +142,7 @@ class NewDiskTest {
     @Sweep
     void disksAreReplacedOnABadNetworkToo() {
         SEEDS.forEach(seed -> {
-            play(seed, FaultKind.LOSS, FaultKind.DUPLICATION, FaultKind.SLOW_LINK, FaultKind.PAUSE);
+            play(seed, "loss", "duplicate", "slow", "pause");
         });
     }
 
@@ -153,7 +152,7 @@ class NewDiskTest {
         NumbersJob.runIn(world);
         Simulation.of(Msg.class, this::start)
                 .nodes(4)
-                .faults(EnumSet.noneOf(FaultKind.class))
+                .faults(FaultPlan.NONE)
                 .chaos(Duration.ofSeconds(12))
                 .settle(Duration.ofSeconds(40))
                 .run(1, run -> {
@@ -177,7 +176,7 @@ class NewDiskTest {
         var told = new ArrayList<Outcome<Msg>>();
         Simulation.of(Msg.class, this::start)
                 .nodes(3)
-                .faults(EnumSet.noneOf(FaultKind.class))
+                .faults(FaultPlan.NONE)
                 .chaos(Duration.ofSeconds(2))
                 .run(
                         1,

@@ -2,8 +2,8 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.ServiceFactory;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.core.Timing;
@@ -24,7 +24,6 @@ import dev.gyre.stream.transport.TransportMode;
 import dev.gyre.testsupport.EveryCommit;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -181,7 +180,7 @@ class PendingOutputTest {
         Simulation.of(JobMessage.class, factory)
                 .nodes(2)
                 .latency(Latency.constant(Duration.ofMillis(1)))
-                .faults(EnumSet.noneOf(FaultKind.class))
+                .faults(FaultPlan.NONE)
                 .chaos(length)
                 .run(1, run -> {
                     run.every(STORE_INTERVAL, () -> {

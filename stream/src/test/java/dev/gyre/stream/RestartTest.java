@@ -2,10 +2,10 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.simulation.Fault;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.core.Timing;
@@ -23,7 +23,6 @@ import dev.gyre.stream.transport.TransportMode;
 import dev.gyre.testsupport.Slow;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -134,7 +133,7 @@ class RestartTest {
         return Simulation.of(JobMessage.class, factory)
                 .nodes(NODES.size())
                 .latency(Latency.constant(Duration.ofMillis(1)))
-                .faults(EnumSet.noneOf(FaultKind.class))
+                .faults(FaultPlan.NONE)
                 .chaos(Duration.ofSeconds(2 * CRASHES + 2));
     }
 

@@ -2,9 +2,9 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.simulation.Fault;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
@@ -38,7 +38,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -156,7 +155,7 @@ class RollingJobTest {
         var length = Duration.ofMinutes(61);
         Simulation.of(JobMessage.class, factory)
                 .nodes(1)
-                .faults(EnumSet.noneOf(FaultKind.class))
+                .faults(FaultPlan.NONE)
                 .chaos(length)
                 .run(1, run -> run.after(length, () -> {}));
 
@@ -257,7 +256,7 @@ class RollingJobTest {
         var consumed = new ArrayList<Long>();
         Simulation.of(ClusterScript.Nothing.class, factory)
                 .latency(Latency.exponential(Duration.ofMillis(2)))
-                .faults(EnumSet.of(FaultKind.PAUSE, FaultKind.PARTITION))
+                .nemesis("pause", "partition")
                 .chaos(Duration.ofSeconds(15))
                 .settle(Duration.ofMinutes(1))
                 .run(seed, run -> {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.simulation.Fault;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.stream.api.Output;
@@ -22,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -176,7 +174,7 @@ class RunningJobsExamplesTest {
         };
         Simulation.of(Msg.class, factory)
                 .nodes(3)
-                .faults(Set.of(FaultKind.PAUSE))
+                .nemesis("pause")
                 .chaos(Duration.ofSeconds(10))
                 .settle(Duration.ofSeconds(20))
                 .run(seed, run -> {

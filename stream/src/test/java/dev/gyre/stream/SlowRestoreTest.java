@@ -2,8 +2,8 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.ServiceFactory;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.core.Timing;
@@ -23,7 +23,6 @@ import dev.gyre.stream.transport.TransportMode;
 import dev.gyre.testsupport.EveryCommit;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -105,7 +104,7 @@ class SlowRestoreTest {
         Simulation.of(JobMessage.class, factory)
                 .nodes(2)
                 .latency(Latency.constant(Duration.ofMillis(1)))
-                .faults(EnumSet.noneOf(FaultKind.class))
+                .faults(FaultPlan.NONE)
                 .chaos(Duration.ofSeconds(10))
                 .run(1, run -> {
                     later = task -> run.after(RESTORE, task);

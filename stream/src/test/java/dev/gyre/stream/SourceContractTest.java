@@ -2,6 +2,7 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.ServiceFactory;
@@ -24,7 +25,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -130,7 +130,7 @@ class SourceContractTest {
         var pending = new ArrayList<String>();
         Simulation.of(Nothing.class, factory)
                 .nodes(3)
-                .faults(Set.of())
+                .faults(FaultPlan.NONE)
                 .latency(Latency.constant(Duration.ofMillis(5)))
                 .chaos(Duration.ofSeconds(30))
                 .run(1, run -> script.accept(new Script(run, pending)));

@@ -4,7 +4,6 @@ import dev.gyre.core.Internal;
 import dev.gyre.core.checker.elle.ConsistencyModel;
 import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.search.ClusterSpec;
-import dev.gyre.core.search.Edition;
 import dev.gyre.core.search.Subject;
 import dev.gyre.core.search.World;
 import dev.gyre.core.simulation.SimulatedWorkload;
@@ -159,7 +158,6 @@ public final class Workload extends SimulatedWorkload {
                 phases.recoveryLimit(),
                 phases.healsOnlyMajority(),
                 false,
-                Edition.CURRENT,
                 false);
         var spec = new TestSpec(
                 name,

@@ -3,6 +3,7 @@ package dev.gyre.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.RaftGroups;
@@ -21,7 +22,6 @@ import dev.gyre.testsupport.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,8 +83,7 @@ class IdleJobTest {
         var requests = new ArrayList<String>();
         var statuses = new ArrayList<JobControl.JobStatusOk>();
         Simulation.of(Nothing.class, factory)
-                .faults(Set.of())
-                .extraFaults(Set.of())
+                .faults(FaultPlan.NONE)
                 .chaos(idle.plusSeconds(121))
                 .settle(Duration.ZERO)
                 .run(1, run -> {

@@ -76,6 +76,18 @@ public interface FaultTarget {
         simulated(node).ifPresent(SimulatedNode::killProcess);
     }
 
+    /**
+     * Flips a bit on the disk of a simulated node, unless the cluster cannot afford to lose that disk now.
+     *
+     * @param where the position of the bit as a fraction of the data
+     * @return whether it has done so
+     */
+    default boolean corrupt(String node, double where) {
+        var simulated = simulated(node);
+        simulated.ifPresent(it -> it.corruptDisk(where));
+        return simulated.isPresent();
+    }
+
     /** Deletes the files of a node that was killed. */
     void wipe(String node);
 

@@ -21,6 +21,9 @@ public final class Faults {
     /** The fault that kills nodes and empties their disks, whatever is lost by that. */
     public static final String KILL_WIPE = "kill-wipe";
 
+    /** The fault that corrupts the durable data of one simulated node. */
+    public static final String FLIPPED_BIT = "flipped-bit";
+
     /** The fault that makes the fault points of simulated nodes fire. */
     public static final String FAULT_POINTS = "fault-points";
 
@@ -141,7 +144,7 @@ public final class Faults {
             new SlowSteps());
 
     private static final List<FaultType> ON_REQUEST =
-            List.of(new NodeFault(KILL_WIPE, true, Faults::killAndWipe, FaultTarget::restart), new LongOutage());
+            List.of(new NodeFault(KILL_WIPE, true, Faults::killAndWipe, FaultTarget::restart), new LongOutage(), new BitFlip());
 
     /** The faults that a seed draws by themselves, so that they do not change which of the others it has. */
     private static final List<FaultType> FURTHER = List.of(

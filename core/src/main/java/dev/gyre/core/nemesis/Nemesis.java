@@ -373,7 +373,7 @@ public final class Nemesis {
         private void end() {
             injector.end();
             long healedNanos = fault.healedNanos(intervalNanos, random);
-            if (healedNanos != FaultType.NEVER_AGAIN) { // which also ends a replay that draws only zeros
+            if (healedNanos != FaultType.NEVER_AGAIN) {
                 next = agenda.after(healedNanos, this::begin);
             }
         }

@@ -21,6 +21,10 @@ public record FaultSelection(List<String> names) {
     /** The group of the faults that never stop a node. */
     public static final String WITHOUT_CRASHES = "without-crashes";
 
+    /** The faults of {@link #ALL}, in the order in which they are drawn. */
+    private static final List<String> ALL_FAULTS =
+            Stream.concat(Faults.names().stream(), Faults.simulatedNames().stream()).toList();
+
     private static final String EXCEPT = "-";
 
     /** One seed in this many has a {@linkplain #further further} fault. */
@@ -115,7 +119,7 @@ public record FaultSelection(List<String> names) {
     }
 
     /**
-     * Returns the faults that only a group selects, among some that no {@link Edition} lists because they do not apply to
+     * Returns the faults that only a group selects, among some that {@link #allowed} omits because they do not apply to
      * every test.
      */
     public List<String> further(List<String> applicable) {
@@ -133,14 +137,13 @@ public record FaultSelection(List<String> names) {
     /** Returns whether a fault may occur under this selection. */
     public boolean selects(String fault) {
         return expand(List.of(fault)).contains(fault)
-                || allowed(Edition.CURRENT).contains(fault);
+                || allowed().contains(fault);
     }
 
     /** Returns the faults that a simulation may draw. To kill a node may mean to kill only its process. */
-    public List<String> allowed(Edition edition) {
-        var allowed = new LinkedHashSet<>(expand(edition.allFaults()));
-        if (edition.isSince(Edition.RELEASE_0_4)
-                && allowed.contains(Faults.KILL)
+    public List<String> allowed() {
+        var allowed = new LinkedHashSet<>(expand(ALL_FAULTS));
+        if (allowed.contains(Faults.KILL)
                 && !excluded().contains(Faults.KILL_PROCESS)) {
             allowed.add(Faults.KILL_PROCESS);
         }
@@ -152,12 +155,11 @@ public record FaultSelection(List<String> names) {
      *
      * @param keepsNamed whether all {@linkplain #named named} faults are among them
      */
-    public List<String> draw(RandomStreams streams, World world, boolean keepsNamed, Edition edition) {
+    public List<String> draw(RandomStreams streams, World world, boolean keepsNamed) {
         var random = streams.fork("swarm");
-        var allowed = allowed(edition);
+        var allowed = allowed();
         var chosen = new ArrayList<>(allowed);
-        if (edition == Edition.RELEASE_0_2 || allowed.isEmpty()) {
-            chosen.removeIf(name -> names.contains(ALL) && random.nextBoolean() && !names.contains(name));
+        if (allowed.isEmpty()) {
             return chosen;
         }
         if (world.isGuided()) {
@@ -180,7 +182,7 @@ public record FaultSelection(List<String> names) {
      */
     public boolean mayBeGuided(boolean keepsNamed) {
         return (!keepsNamed || named().isEmpty())
-                && allowed(Edition.CURRENT).stream().anyMatch(Faults::canBeGuided);
+                && allowed().stream().anyMatch(Faults::canBeGuided);
     }
 
     /** Favours the faults that aim, because they cause the changes of leader in which most bugs of replication lie. */

@@ -95,7 +95,7 @@ public record World(
      *
      * @param timeLimitSeconds the time limit, if the test has one
      */
-    public static World draw(RandomStreams streams, Optional<Double> timeLimitSeconds, Edition edition) {
+    public static World draw(RandomStreams streams, Optional<Double> timeLimitSeconds) {
         var random = streams.fork("world");
         // Four nodes show mistakes in the size of a quorum, and three need the fewest faults for anything to go wrong.
         int nodeCount = Draws.oneOf(random, List.of(3, 3, 3, 4, 5, 5));
@@ -118,8 +118,7 @@ public record World(
                 keys,
                 Math.rint(Draws.logUniform(random, 3, 60)) / 10,
                 Draws.encodesMessages(random),
-                edition.isSince(Edition.RELEASE_0_4)
-                        && timeLimitSeconds.isEmpty()
+                timeLimitSeconds.isEmpty()
                         && random.nextInt(SEEDS_PER_LONG_OUTAGE) == 1,
                 false);
     }

@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import java.util.Collections;
 import dev.gyre.core.simulation.AdminFault.Shutdown;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -69,7 +70,7 @@ final class AdminSwarm {
 
     private AdminPlan draw(List<AdminKind> kinds, long chaosNanos) {
         long gap = Math.max(1, chaosNanos / PROCEDURES);
-        // Bounds the number of steps, even if a replay draws only zeros.
+        // Bounds the number of steps.
         long minGap = Math.max(1, gap / 10);
         atNanos = random.nextLong(gap);
         if (kinds.contains(AdminKind.GROW) && random.nextBoolean()) {
@@ -156,7 +157,9 @@ final class AdminSwarm {
     private List<String> victims() {
         int count = 1 + (voters.size() - 1) / 2;
         var candidates = random.nextBoolean() ? voters.subList(0, count) : voters;
-        return FaultKind.shuffled(candidates, random).subList(0, count);
+        var shuffled = new ArrayList<>(candidates);
+        Collections.shuffle(shuffled, random);
+        return shuffled.subList(0, count);
     }
 
     private <T> T any(List<T> choices) {

@@ -22,7 +22,7 @@ record Attempt(long seed, Optional<String> command, ScenarioScript script, RunLo
             throw FailureReport.of(this);
         }
         var simulated = Duration.ofNanos(log.timeline().nowNanos());
-        return new Report(seed, log.trace().hash(), log.trace().events(), simulated, script.plan());
+        return new Report(seed, log.trace().hash(), log.trace().events(), simulated);
     }
 
     /** Returns this result with the script that the run was given, which includes the parts that it never reached. */

@@ -5,9 +5,8 @@ import java.util.List;
 
 /**
  * A fault, or the repair of one, that is applied at one moment of a run. Schedule faults with a {@link FaultPlan}, or
- * apply them directly with {@link SimulationRun#inject}. A fault lasts until it is repaired or the chaos phase ends.
- *
- * @see ExtraFault
+ * apply them directly with {@link SimulationRun#inject}. A fault lasts until it is repaired, its duration has passed, or the
+ * chaos phase ends.
  */
 public sealed interface Fault {
     /**
@@ -113,7 +112,7 @@ public sealed interface Fault {
     record Resume(String node) implements Fault {}
 
     /**
-     * Moves both clocks of a node forward and changes their rate. {@link ExtraFault.WallClock} sets the time of day back.
+     * Moves both clocks of a node forward and changes their rate. {@link WallClock} sets the time of day back.
      *
      * @param node the id of the node
      * @param jump how far the clock jumps; not negative
@@ -158,4 +157,84 @@ public sealed interface Fault {
      *     (exclusive)
      */
     record FlippedBit(String node, double where) implements Fault {}
+
+    /**
+     * Crashes all nodes at the same instant, and restarts them one by one.
+     *
+     * @param stall the time before the crash in which no sync completes. Without it, a write is lost only if the power fails
+     *     within the half millisecond that its sync takes.
+     * @param maxDowntime the time after the crash within which each node restarts
+     * @since 0.6.0
+     */
+    record PowerLoss(Duration stall, Duration maxDowntime) implements Fault {}
+
+    /**
+     * Takes the node that is the leader at this moment out of service. The leader is the node that last
+     * {@linkplain dev.gyre.core.SimulationHooks#leads reported} that it leads, or else the one that is sending the most messages
+     * to other nodes. If there is none, this has no effect.
+     *
+     * @param outage what happens to the node
+     * @param duration the time until the repair
+     * @since 0.6.0
+     */
+    record AtLeader(Outage outage, Duration duration) implements Fault {}
+
+    /**
+     * Delays messages between nodes at random, so that later ones overtake them.
+     *
+     * @param probability the probability for each message, from 0 to 1
+     * @param maxDelay the longest additional delay; not negative
+     * @param duration the time until the repair
+     * @since 0.6.0
+     */
+    record Reordering(double probability, Duration maxDelay, Duration duration) implements Fault {}
+
+    /**
+     * Limits the bandwidth of one direction of a link. Messages wait in a queue, which the repair delivers at once. The size
+     * of a message is that of its JSON.
+     *
+     * @param src the sending node
+     * @param dest the receiving node
+     * @param bytesPerSecond the bandwidth; positive
+     * @param duration the time until the repair
+     * @since 0.6.0
+     */
+    record NarrowLink(String src, String dest, long bytesPerSecond, Duration duration) implements Fault {}
+
+    /**
+     * Sets a node's time of day, as an administrator or NTP would. Its monotonic clock and its timers are not affected.
+     *
+     * @param node the id of the node
+     * @param offset the difference from the time that the node would show otherwise; negative to go back
+     * @param duration the time until the clock is corrected
+     * @since 0.6.0
+     */
+    record WallClock(String node, Duration offset, Duration duration) implements Fault {}
+
+    /**
+     * Gives the monotonic clock of each node a new origin whenever the node restarts, as happens to a process. This lasts for
+     * the rest of the run.
+     *
+     * @since 0.6.0
+     */
+    record RestartingClocks() implements Fault {}
+
+    /**
+     * Keeps a node's syncs from completing. The node keeps running.
+     *
+     * @param node the id of the node
+     * @param duration the time until the repair
+     * @since 0.6.0
+     */
+    record HungDisk(String node, Duration duration) implements Fault {}
+
+    /**
+     * Makes the {@linkplain dev.gyre.core.SimulationHooks#fault fault points} of the nodes fire at random. The seed selects the
+     * points that take part.
+     *
+     * @param probability the probability that a selected point fires when it is reached, from 0 to 1
+     * @param duration the time for which the points fire
+     * @since 0.6.0
+     */
+    record FaultPoints(double probability, Duration duration) implements Fault {}
 }

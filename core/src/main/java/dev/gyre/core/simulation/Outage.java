@@ -1,15 +1,14 @@
 package dev.gyre.core.simulation;
 
-import java.util.EnumSet;
+import dev.gyre.core.nemesis.Faults;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
  * A way in which one node is out of service.
  *
- * @see ExtraFault.AtLeader
+ * @see Fault.AtLeader
  * @since 0.3.0
  */
 public enum Outage {
@@ -43,27 +42,24 @@ public enum Outage {
         return this == PAUSED || this == PAUSED_AND_ISOLATED;
     }
 
-    /** Returns the outages that consist only of allowed kinds of faults, or just {@link #ISOLATED} if there are none. */
-    static List<Outage> within(Set<FaultKind> allowed) {
+    /** Returns the outages that the allowed faults permit, or just {@link #ISOLATED} if there are none. */
+    static List<Outage> within(List<String> allowed) {
+        boolean mayCrash = allowed.stream().anyMatch(Faults::mayCrash);
         var outages = Stream.of(values())
-                .filter(it -> allowed.containsAll(it.kinds()))
+                .filter(it -> mayCrash || it.faultNames().allMatch(allowed::contains))
                 .toList();
         return outages.isEmpty() ? List.of(ISOLATED) : outages;
     }
 
     /** Returns the names of the faults of which this outage consists. */
     Stream<String> faultNames() {
-        return kinds().stream().flatMap(kind -> kind.faultName().stream());
-    }
-
-    private Set<FaultKind> kinds() {
         return switch (this) {
-            case ISOLATED -> EnumSet.of(FaultKind.PARTITION);
-            case MUTE, DEAF -> EnumSet.of(FaultKind.ONE_WAY_CUT);
-            case PAUSED -> EnumSet.of(FaultKind.PAUSE);
-            case PAUSED_AND_ISOLATED -> EnumSet.of(FaultKind.PAUSE, FaultKind.PARTITION);
-            case CRASHED -> EnumSet.of(FaultKind.CRASH);
-            case DISK_HUNG -> EnumSet.of(FaultKind.SLOW_DISK);
+            case ISOLATED -> Stream.of(Faults.PARTITION);
+            case MUTE, DEAF -> Stream.of("one-way");
+            case PAUSED -> Stream.of(Faults.PAUSE);
+            case PAUSED_AND_ISOLATED -> Stream.of(Faults.PAUSE, Faults.PARTITION);
+            case CRASHED -> Stream.of(Faults.KILL);
+            case DISK_HUNG -> Stream.of("slow-disk");
         };
     }
 

@@ -1,7 +1,5 @@
 package dev.gyre.core.simulation;
 
-import dev.gyre.core.Outcome;
-import dev.gyre.core.harness.RecoveryCheck;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -27,8 +25,6 @@ final class PendingWork {
     private int awaited;
     /** The number of steps that are awaited of the work that the running code starts. */
     private int stepsToAwait;
-
-    private boolean isFinalCallRefused;
 
     /** An open call, or an action that is scheduled. */
     final class Item {
@@ -89,18 +85,6 @@ final class PendingWork {
         } finally {
             stepsToAwait = outer;
         }
-    }
-
-    /** Records the outcome of the call whose callbacks are running. */
-    void answered(Outcome<?> outcome) {
-        if (stepsToAwait == ALL_STEPS) {
-            isFinalCallRefused = !RecoveryCheck.isServed(outcome);
-        }
-    }
-
-    /** Returns whether the latest call of the final work was not served. */
-    boolean isFinalCallRefused() {
-        return isFinalCallRefused;
     }
 
     /** Awaits the items that are open now, and a few steps of what follows from them. */

@@ -1,18 +1,60 @@
 package dev.gyre.core.simulation;
 
+import java.util.Optional;
+import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.explain.Recorder;
 import java.util.List;
 
-/** Pairs the faults of a plan with their repairs, so that a report can show how long each one lasted. */
+/** Names the faults of a plan, and pairs them with their repairs, so that a report can show how long each one lasted. */
 final class PlannedFaults {
     private static final String LINK = "link ";
 
     private PlannedFaults() {}
 
+    /** Returns the name of the nemesis's fault that has the same effect, unless this is a repair. */
+    static Optional<String> nameOf(Fault fault) {
+        return Optional.ofNullable(
+                switch (fault) {
+                    case Fault.Partition partition -> Faults.PARTITION;
+                    case Fault.OneWayCut cut -> "one-way";
+                    case Fault.SlowLink slow -> slow.factor() == 1 ? null : "slow";
+                    case Fault.ClogLink clog -> Faults.CLOG;
+                    case Fault.Loss loss -> loss.probability() == 0 ? null : Faults.LOSS;
+                    case Fault.Duplication twice -> twice.probability() == 0 ? null : Faults.DUPLICATE;
+                    case Fault.Crash crash -> Faults.KILL;
+                    case Fault.Pause pause -> Faults.PAUSE;
+                    case Fault.Clock clock -> clock.jump().isZero() && clock.rate() == 1 ? null : "clock";
+                    case Fault.SlowDisk slow -> slow.factor() == 1 ? null : "slow-disk";
+                    case Fault.FullDisk full -> "full-disk";
+                    case Fault.FailingDisk failing -> "failed-sync";
+                    case Fault.FlippedBit flipped -> Faults.FLIPPED_BIT;
+                    case Fault.PowerLoss power -> power.stall().isZero() ? "power" : Faults.LOST_WRITES;
+                    case Fault.AtLeader atLeader -> "leader";
+                    case Fault.Reordering reordering -> Faults.REORDER;
+                    case Fault.NarrowLink narrow -> "narrow";
+                    case Fault.WallClock clock -> Faults.WALL_CLOCK;
+                    case Fault.RestartingClocks clocks -> "clock";
+                    case Fault.HungDisk hung -> "hung-disk";
+                    case Fault.FaultPoints points -> Faults.FAULT_POINTS;
+                    case Fault.HealPartition repair -> null;
+                    case Fault.HealOneWayCut repair -> null;
+                    case Fault.UnclogLink repair -> null;
+                    case Fault.HealLinks repair -> null;
+                    case Fault.Restart repair -> null;
+                    case Fault.Resume repair -> null;
+                    case Fault.MendDisk repair -> null;
+                });
+    }
+
+    /** Returns whether no other fault repairs this one. */
+    private static boolean hasNoRepair(Fault fault) {
+        return key(fault).isEmpty();
+    }
+
     static void record(Fault fault, Recorder recorder) {
-        if (fault instanceof Fault.FlippedBit) {
+        if (hasNoRepair(fault)) {
             recorder.note(fault.toString());
-        } else if (FaultKind.of(fault).isPresent()) {
+        } else if (nameOf(fault).isPresent()) {
             recorder.faultBegan(key(fault), fault.toString());
         } else {
             recorder.faultsEnded(key(fault));
@@ -39,7 +81,9 @@ final class PlannedFaults {
             case Fault.SlowDisk slow -> slow.node() + " disk slow";
             case Fault.FullDisk full -> full.node() + " disk full";
             case Fault.FailingDisk failing -> failing.node() + " disk failing";
-            default -> fault.getClass().getSimpleName();
+            case Fault.Loss loss -> "Loss";
+            case Fault.Duplication duplication -> "Duplication";
+            default -> "";
         };
     }
 }

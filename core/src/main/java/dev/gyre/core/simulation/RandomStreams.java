@@ -5,7 +5,6 @@ import dev.gyre.core.explain.Rerun;
 import dev.gyre.core.harness.Dice;
 import dev.gyre.core.harness.Lineage;
 import dev.gyre.core.harness.StableDice;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -19,16 +18,13 @@ import org.jspecify.annotations.Nullable;
  * A source of independent random streams derived from one seed. Each stream has a named purpose, so drawing more
  * numbers for one purpose does not change those of another. The numbers are the same on every JDK.
  *
- * <p>The values can be {@linkplain #recordingTo recorded} and {@linkplain #replaying replayed}. An instance that does
- * neither may be shared between threads, but the streams themselves are not thread-safe.
+ * <p>An instance may be shared between threads, but the streams themselves are not thread-safe.
  */
 public final class RandomStreams {
     /** The fractional part of the golden ratio in 64 bits, which separates similar seeds and purposes. */
     private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
     private final long seed;
-    private final @Nullable Choices replayed;
-    private final @Nullable Choices record;
     private final boolean isStable;
     private final Lineage lineage;
     private final @Nullable LongSupplier clock;
@@ -36,33 +32,18 @@ public final class RandomStreams {
 
     /** Creates the streams for {@code seed}, which may be any number. */
     public RandomStreams(long seed) {
-        this(seed, null, null, false, new Lineage(seed, List.of()), null);
+        this(seed, false, new Lineage(seed, List.of()), null);
     }
 
     private RandomStreams(
             long seed,
-            @Nullable Choices replayed,
-            @Nullable Choices record,
             boolean isStable,
             Lineage lineage,
             @Nullable LongSupplier clock) {
         this.seed = seed;
-        this.replayed = replayed;
-        this.record = record;
         this.isStable = isStable;
         this.lineage = lineage;
         this.clock = clock;
-    }
-
-    /** Returns streams that yield the recorded values, and 0 once those are exhausted. */
-    public static RandomStreams replaying(Choices choices) {
-        return new RandomStreams(0, choices, new Choices(), false, new Lineage(choices.seed, List.of()), null);
-    }
-
-    /** Returns streams with the same values that also append every value drawn to {@code choices}. */
-    public RandomStreams recordingTo(Choices choices) {
-        choices.seed = originalSeed();
-        return new RandomStreams(seed, replayed, choices, isStable, lineage, clock);
     }
 
     /**
@@ -73,7 +54,7 @@ public final class RandomStreams {
      */
     @Internal
     public RandomStreams stable() {
-        return isStable ? this : new RandomStreams(seed, replayed, record, true, Lineage.of(originalSeed()), clock);
+        return isStable ? this : new RandomStreams(seed, true, Lineage.of(seed), clock);
     }
 
     /**
@@ -84,7 +65,7 @@ public final class RandomStreams {
      */
     @Internal
     public RandomStreams on(Timeline timeline) {
-        return new RandomStreams(seed, replayed, record, isStable, lineage, timeline::nowNanos);
+        return new RandomStreams(seed, isStable, lineage, timeline::nowNanos);
     }
 
     /**
@@ -98,7 +79,7 @@ public final class RandomStreams {
     public RandomStreams varying(Rerun repeated) {
         var branches = Stream.concat(lineage.branches().stream(), repeated.branch().stream());
         return new RandomStreams(
-                seed, replayed, record, isStable, new Lineage(lineage.root(), branches.toList()), clock);
+                seed, isStable, new Lineage(lineage.root(), branches.toList()), clock);
     }
 
     /**
@@ -113,25 +94,14 @@ public final class RandomStreams {
         return lineage;
     }
 
-    /** Returns the seed, or 0 if these streams replay recorded choices. */
+    /** Returns the seed. */
     public long seed() {
         return seed;
     }
 
-    /**
-     * Returns the seed, or that of the recorded run if these streams replay choices.
-     *
-     * @hidden
-     * @since 0.4.0
-     */
-    @Internal
-    public long originalSeed() {
-        return replayed == null ? seed : replayed.seed;
-    }
-
     /** Returns a new stream for {@code purpose}. The same seed and purpose always give the same sequence. */
     public RandomGenerator fork(String purpose) {
-        return recorded(purpose, branching(new SplittableRandom(key(purpose))::nextLong));
+        return branching(new SplittableRandom(key(purpose))::nextLong);
     }
 
     /**
@@ -146,7 +116,7 @@ public final class RandomStreams {
         var time = clock;
         return isStable && time != null
                 ? stableDice.computeIfAbsent(
-                        purpose, absent -> recorded(purpose, branching(new StableDice(key(purpose), time))))
+                        purpose, absent -> branching(new StableDice(key(purpose), time)))
                 : Dice.of(fork(purpose));
     }
 
@@ -180,24 +150,6 @@ public final class RandomStreams {
             }
             return value;
         });
-    }
-
-    private Dice recorded(String purpose, Dice fresh) {
-        if (record == null) {
-            return fresh;
-        }
-        int stream = record.newStream(purpose);
-        var source = replayed == null ? fresh : replay(replayed.of(record.name(stream)));
-        return new Derived(source, () -> {
-            long value = source.nextLong();
-            record.add(stream, value);
-            return value;
-        });
-    }
-
-    private static Dice replay(long[] values) {
-        var rest = Arrays.stream(values).iterator();
-        return () -> rest.hasNext() ? rest.nextLong() : 0;
     }
 
     /** Dice whose numbers are computed from those of others. */

@@ -5,10 +5,9 @@ import java.time.Duration;
 /**
  * The summary of a successful run.
  *
- * @param seed the seed of the run, or 0 if it was replayed from {@link Choices}
+ * @param seed the seed of the run
  * @param hash a hash of the run's events; a deterministic service gives the same hash for the same seed
  * @param events the number of events, such as sends, deliveries, faults and syncs
  * @param simulated the virtual duration of the run
- * @param plan the faults that were given or generated, not including {@linkplain ExtraFault extra} and injected ones
  */
-public record Report(long seed, long hash, long events, Duration simulated, FaultPlan plan) {}
+public record Report(long seed, long hash, long events, Duration simulated) {}

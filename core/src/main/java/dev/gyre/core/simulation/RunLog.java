@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.explain.Rerun;
 import dev.gyre.core.harness.Lineage;
@@ -128,7 +129,9 @@ final class RunLog implements SimulatedNetwork.Observer {
     void injected(Fault fault) {
         var text = fault.toString();
         event("fault", text);
-        FaultKind.of(fault).map(Enum::name).ifPresent(summary::injected);
+        PlannedFaults.nameOf(fault)
+                .filter(name -> !name.equals(Faults.FAULT_POINTS)) // these count when they fire
+                .ifPresent(summary::injected);
         timeline.recorder().ifPresent(recorder -> PlannedFaults.record(fault, recorder));
     }
 
@@ -140,16 +143,6 @@ final class RunLog implements SimulatedNetwork.Observer {
             timeline.recorder().ifPresent(recorder -> recorder.faultBegan(step.fault(), text));
         } else {
             timeline.recorder().ifPresent(recorder -> recorder.faultEnded(step.fault()));
-        }
-    }
-
-    void injected(ExtraFault fault) {
-        if (fault.kind() != ExtraFaultKind.FAULT_POINTS) { // these count when they fire
-            summary.injected(fault.kind().name());
-        }
-        list(fault.toString());
-        if (fault.kind() != ExtraFaultKind.RESTARTING_CLOCK) { // this one holds for the whole run
-            note(fault.toString());
         }
     }
 

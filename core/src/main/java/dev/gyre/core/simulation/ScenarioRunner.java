@@ -8,7 +8,6 @@ import dev.gyre.core.explain.Rerun;
 import dev.gyre.core.harness.Lineage;
 import dev.gyre.core.harness.ShrinkBudget;
 import dev.gyre.core.nemesis.Faults;
-import dev.gyre.core.search.FaultSelection;
 import dev.gyre.core.search.PassReport;
 import dev.gyre.core.search.Shrinker;
 import dev.gyre.core.search.Subject;
@@ -32,9 +31,8 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
         this.simulation = simulation;
         this.scenario = scenario;
         var faults = simulation.faults();
-        var further = faults.named().stream().flatMap(named -> named.further(simulation.furtherFaults()).stream());
-        this.summary = SweepSummary.empty(Stream.concat(faults.labels(simulation.isThorough()).stream(), further)
-                .toList());
+        var further = faults.further(simulation.furtherFaults());
+        this.summary = SweepSummary.empty(Stream.concat(faults.allowed().stream(), further.stream()).toList());
     }
 
     @Override
@@ -52,7 +50,7 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
         long seed = given.seed();
         simulation.runListener().accept(seed);
         var command = simulation.commandFor(seed);
-        var untimed = simulation.streams(given);
+        var untimed = given.stable();
         var streams = untimed.on(runLog.timeline());
         var drawn = ScenarioWorld.draw(simulation, untimed);
         var world = script.map(drawn::following).orElse(drawn);
@@ -60,8 +58,8 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
         var run = new SimulationRun<>(simulation, world, cluster, streams, runLog);
         try (var guard = ExitGuard.open(runLog.timeline(), exit -> FailureReport.exited(seed, exit, command));
                 var output = runLog.openOutput()) {
-            if (simulation.isThorough() && script.isEmpty()) {
-                simulation.faults().plan().ifPresent(this::requireWithinChaos);
+            if (script.isEmpty()) {
+                simulation.plan().ifPresent(this::requireWithinChaos);
             }
             cluster.start();
             run.play(scenario);
@@ -76,7 +74,7 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
     private void requireWithinChaos(FaultPlan plan) {
         for (var step : plan.steps()) {
             if (step.at().compareTo(simulation.chaos()) >= 0
-                    && FaultKind.of(step.fault()).isPresent()) {
+                    && PlannedFaults.nameOf(step.fault()).isPresent()) {
                 throw new IllegalArgumentException(step.fault() + " would never be injected: it is planned for "
                         + step.at() + ", but the chaos phase ends at " + simulation.chaos());
             }
@@ -121,7 +119,7 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
      */
     private List<String> idleFaults(Observations observations) {
         var reasons = new ArrayList<String>();
-        for (var fault : simulation.faults().named().map(FaultSelection::named).orElse(List.of())) {
+        for (var fault : simulation.faults().named()) {
             boolean lacksTarget = summary.injectionsOf(fault) == 0 && Faults.needsTarget(fault);
             observations
                     .reportIfIdle(fault, Faults.resourceOf(fault))
@@ -171,7 +169,7 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
         @Override
         public boolean fails(Rerun rerun) {
             var streams =
-                    runner.simulation.streams(new RandomStreams(attempt.seed())).varying(rerun);
+                    new RandomStreams(attempt.seed()).stable().varying(rerun);
             var script = followsScript ? Optional.of(shared(rerun)) : Optional.<ScenarioScript>empty();
             return runner.attempt(streams, script, RunLog.of(rerun).capturingOutput())
                     .signature()
@@ -189,7 +187,7 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
             return script.withFaults(script.faults().stream().limit(begun).toList())
                     .withPlan(script.plan().steps().stream()
                             .filter(step -> rerun.shares(step.at().toNanos())
-                                    || FaultKind.of(step.fault()).isEmpty())
+                                    || PlannedFaults.nameOf(step.fault()).isEmpty())
                             .toList());
         }
 

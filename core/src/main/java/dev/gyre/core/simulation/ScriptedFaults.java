@@ -7,11 +7,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * Applies the {@link Fault}s and {@link ExtraFault}s of a plan or a scenario to the target of the nemesis. It chooses neither their
+ * Applies the {@link Fault}s of a plan or a scenario to the target of the nemesis. It chooses neither their
  * victims nor their times. Not thread-safe.
  */
 final class ScriptedFaults {
@@ -27,7 +26,6 @@ final class ScriptedFaults {
     private final Timeline timeline;
     private final RandomStreams streams;
     private final UnaryOperator<String> known;
-    private final Predicate<String> toleratesCorruption;
 
     /** The faults and repairs that are scheduled, which must not outlast the chaos phase. */
     private final List<Timeline.Handle> scheduled = new ArrayList<>();
@@ -37,15 +35,13 @@ final class ScriptedFaults {
      *
      * @param machines the nodes of all roles, without auxiliary services
      * @param known returns an id that a fault of the network may name, and throws for any other
-     * @param toleratesCorruption whether a node's disk may be corrupted now
      */
     ScriptedFaults(
             FaultTarget target,
             List<String> machines,
             RunLog log,
             RandomStreams streams,
-            UnaryOperator<String> known,
-            Predicate<String> toleratesCorruption) {
+            UnaryOperator<String> known) {
         this.target = target;
         this.network = target.network();
         this.machines = machines;
@@ -53,7 +49,6 @@ final class ScriptedFaults {
         this.timeline = log.timeline();
         this.streams = streams;
         this.known = known;
-        this.toleratesCorruption = toleratesCorruption;
     }
 
     private SimulatedNode<?, ?> node(String id) {
@@ -73,48 +68,11 @@ final class ScriptedFaults {
     }
 
     void inject(Fault fault) {
-        disturb();
-        log.injected(fault);
-        apply(fault);
-    }
-
-    void inject(ExtraFault fault) {
-        if (!(fault instanceof ExtraFault.RestartingClocks)) {
+        if (!(fault instanceof Fault.RestartingClocks)) {
             disturb();
         }
         log.injected(fault);
-        switch (fault) {
-            case ExtraFault.PowerLoss(Duration stall, Duration maxDowntime) -> {
-                machines.forEach(id -> node(id).hangDisk(true));
-                after(stall, () -> cutPower(maxDowntime));
-            }
-            case ExtraFault.AtLeader(Outage outage, Duration duration) ->
-                target.activity().leader().ifPresent(leader -> {
-                    begin(outage, leader);
-                    after(duration, () -> end(outage, leader));
-                });
-            case ExtraFault.Reordering(double probability, Duration maxDelay, Duration duration) -> {
-                network.reorder(probability, maxDelay.toNanos());
-                after(duration, () -> network.reorder(0, 0));
-            }
-            case ExtraFault.NarrowLink(String src, String dest, long bytesPerSecond, Duration duration) -> {
-                network.narrow(known.apply(src), known.apply(dest), bytesPerSecond);
-                after(duration, () -> network.widen(src, dest));
-            }
-            case ExtraFault.WallClock(String node, Duration offset, Duration duration) -> {
-                node(node).offsetWallClock(offset);
-                after(duration, () -> node(node).offsetWallClock(Duration.ZERO));
-            }
-            case ExtraFault.RestartingClocks() -> machines.forEach(id -> node(id).restartClockWithNode());
-            case ExtraFault.HungDisk(String node, Duration duration) -> {
-                node(node).hangDisk(true);
-                after(duration, () -> node(node).hangDisk(false));
-            }
-            case ExtraFault.FaultPoints(double probability, Duration duration) -> {
-                fireFaultPoints(probability);
-                after(duration, () -> fireFaultPoints(0));
-            }
-        }
+        apply(fault);
     }
 
     private void after(Duration delay, Runnable step) {
@@ -168,12 +126,37 @@ final class ScriptedFaults {
             case Fault.FullDisk(String node) -> node(node).fillDisk(true);
             case Fault.FailingDisk(String node) -> node(node).failSyncs(true);
             case Fault.MendDisk(String node) -> node(node).mendDisk();
-            case Fault.FlippedBit(String node, double where) -> {
-                var victim = node(node);
-                if (toleratesCorruption.test(node)) {
-                    victim.corruptDisk(where);
-                }
+            case Fault.PowerLoss(Duration stall, Duration maxDowntime) -> {
+                machines.forEach(id -> node(id).hangDisk(true));
+                after(stall, () -> cutPower(maxDowntime));
             }
+            case Fault.AtLeader(Outage outage, Duration duration) ->
+                target.activity().leader().ifPresent(leader -> {
+                    begin(outage, leader);
+                    after(duration, () -> end(outage, leader));
+                });
+            case Fault.Reordering(double probability, Duration maxDelay, Duration duration) -> {
+                network.reorder(probability, maxDelay.toNanos());
+                after(duration, () -> network.reorder(0, 0));
+            }
+            case Fault.NarrowLink(String src, String dest, long bytesPerSecond, Duration duration) -> {
+                network.narrow(known.apply(src), known.apply(dest), bytesPerSecond);
+                after(duration, () -> network.widen(src, dest));
+            }
+            case Fault.WallClock(String node, Duration offset, Duration duration) -> {
+                node(node).offsetWallClock(offset);
+                after(duration, () -> node(node).offsetWallClock(Duration.ZERO));
+            }
+            case Fault.RestartingClocks() -> machines.forEach(id -> node(id).restartClockWithNode());
+            case Fault.HungDisk(String node, Duration duration) -> {
+                node(node).hangDisk(true);
+                after(duration, () -> node(node).hangDisk(false));
+            }
+            case Fault.FaultPoints(double probability, Duration duration) -> {
+                fireFaultPoints(probability);
+                after(duration, () -> fireFaultPoints(0));
+            }
+            case Fault.FlippedBit(String node, double where) -> target.corrupt(node, where);
         }
     }
 

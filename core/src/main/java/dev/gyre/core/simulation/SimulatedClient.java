@@ -60,7 +60,6 @@ public final class SimulatedClient<M> implements SimulatedNetwork.Endpoint {
         var promise = new Promise<M>();
         promise.whenDone(outcome -> {
             log.summary().answered(type, outcome);
-            pending.answered(outcome);
         });
         var item = pending.schedule(timeout.toNanos(), () -> "the call " + type + " from " + id + " to " + node, () -> {
             calls.remove(msgId);

@@ -65,12 +65,12 @@ final class SimulatedCluster implements FaultTarget {
         this.world = world;
         this.targets =
                 world.isFixed() ? machines : withOtherRoles(world.script().participants());
-        this.allowed = simulation.faults().allowed(simulation.isThorough());
+        this.allowed = simulation.faults().allowed();
         this.agenda = new Agenda(timeline);
         this.activity = new ClusterActivity(timeline, targets, id -> node(id).leadsSince());
         this.network = new SimulatedNetwork(timeline, world.latency(), streams.dice("network"), new Messages());
         this.nemesis = new Nemesis(this, world.intervalNanos(), this::struck);
-        this.scripted = new ScriptedFaults(this, machines, log, streams, this::known, this::toleratesCorruption);
+        this.scripted = new ScriptedFaults(this, machines, log, streams, this::known);
         this.invariants = new InvariantChecker(
                 timeline,
                 simulation.invariants(),
@@ -110,7 +110,7 @@ final class SimulatedCluster implements FaultTarget {
             log.list("messages are encoded as JSON");
             machines.forEach(id -> node(id).encodeMessages());
         }
-        if (world.isGuided() && simulation.faults().named().isPresent()) {
+        if (world.isGuided()) {
             machines.forEach(id -> node(id).drawMachine());
         }
         if (world.nemesis().contains(Faults.KILL_PROCESS)) {
@@ -278,7 +278,7 @@ final class SimulatedCluster implements FaultTarget {
 
     @Override
     public List<Outage> outages() {
-        return simulation.faults().outages();
+        return simulation.outages();
     }
 
     /** Returns those of the {@link #outages} that the role of a node allows. */
@@ -322,10 +322,8 @@ final class SimulatedCluster implements FaultTarget {
     /** Schedules the planned faults, and starts the nemesis. */
     void startFaults() {
         var script = world.script();
-        if (simulation.faults().named().isPresent()) { // then it is a property of every run, and not one of its faults
+        if (simulation.plan().isEmpty()) { // then it is a property of every run, and not one of its faults
             machines.forEach(id -> node(id).restartClockWithNode());
-        } else if (world.restartsClocks()) {
-            scripted.inject(new ExtraFault.RestartingClocks());
         }
         scripted.follow(script.plan(), script.timeLimitNanos());
         Function<String, FaultType> types = name -> Faults.named(name).orElseThrow();
@@ -352,7 +350,7 @@ final class SimulatedCluster implements FaultTarget {
         log.struck(step);
         // Fault points count when they fire.
         if (step.begins() && !step.isSkipped() && !step.fault().equals(Faults.FAULT_POINTS)) {
-            log.summary().injected(simulation.faults().label(step.fault()));
+            log.summary().injected(step.fault());
         }
     }
 
@@ -361,8 +359,14 @@ final class SimulatedCluster implements FaultTarget {
         return scripted;
     }
 
-    private boolean toleratesCorruption(String id) {
-        return operator.map(it -> it.toleratesCorruption(id)).orElse(true);
+    @Override
+    public boolean corrupt(String id, double where) {
+        var node = node(id);
+        boolean isTolerated = operator.map(it -> it.toleratesCorruption(id)).orElse(true);
+        if (isTolerated) {
+            node.corruptDisk(where);
+        }
+        return isTolerated;
     }
 
     /** Checks that an id denotes a participant or a client. The shrinker may have removed a node that a fault names. */
@@ -460,7 +464,7 @@ final class SimulatedCluster implements FaultTarget {
         @Override
         public void faultPoint(String node, String name) {
             log.faultPoint(node, name);
-            log.summary().injected(simulation.faults().label(Faults.FAULT_POINTS));
+            log.summary().injected(Faults.FAULT_POINTS);
         }
 
         @Override

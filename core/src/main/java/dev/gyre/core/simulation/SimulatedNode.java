@@ -207,6 +207,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
     private boolean isSwitchedOff;
     private int incarnations;
     private double workLoss;
+    private boolean wasCorrupted;
     private int minSnapshotBytes = MIN_SNAPSHOT_BYTES;
     private double workSlowness = 1;
     private int signalBudget = StepBudget.DEFAULT_STEPS;
@@ -553,6 +554,16 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
     public void corruptDisk(double where) {
         findings.diskFault();
         disk.corrupt(where);
+        wasCorrupted = true;
+    }
+
+    /**
+     * Returns whether a bit on the disk has ever been flipped.
+     *
+     * @since 0.6.0
+     */
+    public boolean wasCorrupted() {
+        return wasCorrupted;
     }
 
     /**

@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>{@code
  * private final Simulation<Msg, Tick> cluster =
- *         Simulation.of(Msg.class, GossipSet::right).nodes(5).faults(FaultKind.WITHOUT_CRASHES);
+ *         Simulation.of(Msg.class, GossipSet::right).nodes(5).nemesis("without-crashes");
  * // …
  * cluster.sweep(1, 20, nothingAcknowledgedIsLost);
  * }</pre>
@@ -100,8 +100,8 @@ public final class Simulation<M, S> {
     private Duration settle = Duration.ofSeconds(10);
     private Duration recoveryLimit = Duration.ofSeconds(RecoveryCheck.DEFAULT_LIMIT_SECONDS);
     private boolean healsMajorityFirst;
-    private boolean isThorough;
-    private FaultSettings faults = FaultSettings.DEFAULT;
+    private FaultSelection faults = FaultSelection.parse(FaultSelection.ALL);
+    private Optional<FaultPlan> plan = Optional.empty();
     private final Set<AdminKind> adminKinds = EnumSet.noneOf(AdminKind.class);
     private Optional<AdminPlan> adminPlan = Optional.empty();
     private boolean takesEarlySnapshots = true;
@@ -141,8 +141,7 @@ public final class Simulation<M, S> {
     }
 
     /**
-     * Creates a simulation of three nodes, with 30 seconds of the {@linkplain FaultKind#USUAL usual faults} and 10
-     * seconds to settle.
+     * Creates a simulation with 30 seconds of {@linkplain #nemesis all faults} and 10 seconds to settle.
      *
      * @param payloads the sealed interface of the service's payloads
      * @param factory creates the service, at every start and restart of a node
@@ -175,8 +174,8 @@ public final class Simulation<M, S> {
     }
 
     /**
-     * Sets the number of nodes, which are named {@code n0}, {@code n1} and so on. The default is 3, or 3 to 5 with a
-     * {@link #nemesis}.
+     * Sets the number of nodes, which are named {@code n0}, {@code n1} and so on. By default each seed draws 3 to 5,
+     * and a {@link FaultPlan} has 3.
      *
      * @throws IllegalArgumentException if {@code count} is less than 1
      * @throws IllegalStateException if the nodes are those of a role
@@ -216,15 +215,14 @@ public final class Simulation<M, S> {
     }
 
     /**
-     * Adds the nodes of a role. A simulation with roles is {@linkplain #thorough thorough}, and its faults are by default those
-     * of {@code nemesis("all")}, which then include graceful restarts. They cannot be selected by {@link FaultKind}.
+     * Adds the nodes of a role. With roles, the faults of {@code nemesis("all")} include graceful restarts.
      *
      * @throws IllegalArgumentException if the simulation has a role of that name, other than one of its {@link Application}
      * @since 0.5.0
      */
     public Simulation<M, S> with(SimulatedRole<?, ?> role) {
         roles = roles.with(role);
-        return thorough();
+        return this;
     }
 
     /**
@@ -252,8 +250,8 @@ public final class Simulation<M, S> {
     }
 
     /**
-     * Sets the latency of messages between nodes. The default is exponential with a mean of 10 ms, unless the
-     * simulation is {@linkplain #thorough thorough}. Messages to and from clients have no latency.
+     * Sets the latency of messages between nodes. By default each seed draws a distribution with a mean of up to 30 ms. With a
+     * {@link FaultPlan} it is exponential with a mean of 10 ms. Messages to and from clients have no latency.
      */
     public Simulation<M, S> latency(Latency newLatency) {
         latency = Optional.of(newLatency);
@@ -282,26 +280,6 @@ public final class Simulation<M, S> {
     /** Sets the virtual time between the healing of all faults and the final requests. The default is 10 seconds. */
     public Simulation<M, S> settle(Duration duration) {
         settle = duration;
-        return this;
-    }
-
-    /**
-     * Makes the seeds differ in more than their faults, and rejects parts of a test that would never run. {@link #nemesis}
-     * implies this.
-     *
-     * <ul>
-     *   <li>Unless the {@linkplain #latency(Latency) latency} is set, each seed draws a distribution with a mean of up to 30 ms.
-     *   <li>Each allowed kind of fault brings the {@linkplain #extraFaults extra faults} that extend it.
-     *   <li>In a {@code @SimulationTest}, the first seeds are repeated in a second JVM.
-     *   <li>In a third of the seeds, messages between nodes are encoded as JSON and decoded again, as between processes.
-     *   <li>A run fails if a planned fault or an {@link SimulationRun#every} action lies beyond the chaos phase, or if its
-     *       final requests lead to a loop that does not end.
-     * </ul>
-     *
-     * @since 0.3.0
-     */
-    public Simulation<M, S> thorough() {
-        isThorough = true;
         return this;
     }
 
@@ -335,15 +313,13 @@ public final class Simulation<M, S> {
     }
 
     /**
-     * Searches as {@code maelstrom simulate --nemesis} does. New tests should call this method. Each seed draws some of
-     * the given faults, their rhythm and, unless they are set, the number of nodes and the latency. The simulation
-     * becomes {@linkplain #thorough thorough}.
+     * Selects the faults, as {@code maelstrom simulate --nemesis} does. The default is {@code all}. Each seed draws some of
+     * the given faults, their rhythm and, unless they are set, the number of nodes and the latency.
      *
      * <p>Unless the length of the {@linkplain #chaos(Duration) chaos phase} is set, a few seeds prolong it by an outage
      * of minutes or hours, in which no {@link SimulationRun#every} action runs.
      *
-     * <p>This replaces the settings of {@link #faults(Set)} and {@link #extraFaults}, and they replace this one. An
-     * unknown name is refused when the simulation runs.
+     * <p>This replaces any {@link FaultPlan}. An unknown name is refused when the simulation runs.
      *
      * @param names {@code all}; {@code without-crashes}, for a service that keeps its state only in memory; or faults
      *     such as {@code partition} and {@code kill}, which the manual lists. A minus sign leaves a fault out, as in
@@ -351,40 +327,17 @@ public final class Simulation<M, S> {
      * @since 0.4.0
      */
     public Simulation<M, S> nemesis(String... names) {
-        faults = faults.withNamed(FaultSelection.parse(String.join(",", names)));
-        return thorough();
-    }
-
-    /**
-     * Generates the faults of each run from its seed, using only the given kinds. Each kind is enabled in about half of the runs. An empty set disables faults, and the default is {@link FaultKind#USUAL}. This replaces any fault plan.
-     * The kinds may bring {@linkplain #extraFaults extra faults} with them.
-     */
-    public Simulation<M, S> faults(Set<FaultKind> allowed) {
-        faults = faults.withKinds(allowed);
+        faults = FaultSelection.parse(String.join(",", names));
+        plan = Optional.empty();
         return this;
     }
 
     /**
-     * Generates only the given kinds of extra faults, in addition to the basic faults or their plan. Each kind is enabled in
-     * a third of the runs.
-     *
-     * <p>A {@linkplain #thorough thorough} simulation has by default all kinds that extend an allowed basic kind. Any other
-     * has only those of power, clocks and fault points, and only if it allows at least {@link FaultKind#WITHOUT_CRASHES}. A
-     * narrower set of basic kinds, such as {@code EnumSet.of(CRASH)}, and a {@link FaultPlan} then have none.
-     *
-     * @since 0.3.0
-     */
-    public Simulation<M, S> extraFaults(Set<ExtraFaultKind> allowed) {
-        faults = faults.withExtraKinds(allowed);
-        return this;
-    }
-
-    /**
-     * Injects exactly the faults of a plan instead of generating them. The seed still determines latencies and other
-     * random choices.
+     * Injects exactly the faults of a plan instead of those of the {@link #nemesis}. The seed still determines the delay of each
+     * message and other random choices. A run fails if a fault is planned beyond the chaos phase.
      */
     public Simulation<M, S> faults(FaultPlan newPlan) {
-        faults = faults.withPlan(newPlan);
+        plan = Optional.of(newPlan);
         return this;
     }
 
@@ -454,7 +407,7 @@ public final class Simulation<M, S> {
 
     /**
      * Makes a sweep go on after its seeds, until it has taken this much real time. The further seeds count up from the
-     * last. A {@linkplain #thorough() thorough} simulation also learns from its runs: some of the further seeds, which are
+     * last. The simulation also learns from its runs: some of the further seeds, which are
      * large numbers, continue an earlier run from a rare state that it has reached. They replay like any other.
      *
      * @param limit the time, or zero to run only the seeds of the sweep, which is the default
@@ -618,9 +571,9 @@ public final class Simulation<M, S> {
     }
 
     /**
-     * Passes the transcripts of the first few seeds of each thorough sweep to a listener, for comparison with another JVM.
+     * Passes the transcripts of the first few seeds of each sweep to a listener, for comparison with another JVM.
      *
-     * @param endsSweep whether a sweep runs only these seeds, and so none unless it is thorough
+     * @param endsSweep whether a sweep runs only these seeds
      * @hidden
      */
     @Internal
@@ -652,7 +605,7 @@ public final class Simulation<M, S> {
         other.roles = other.roles.withOwn(Optional.of(role));
         other.nodeIds = Optional.of(role.nodeIds());
         other.arguments = role.nodeArguments();
-        return other.thorough();
+        return other;
     }
 
     /**
@@ -693,7 +646,7 @@ public final class Simulation<M, S> {
         other.settle = settle;
         other.recoveryLimit = recoveryLimit;
         other.healsMajorityFirst = healsMajorityFirst;
-        other.isThorough = isThorough;
+        other.plan = plan;
         other.faults = faults;
         other.adminKinds.addAll(adminKinds);
         other.adminPlan = adminPlan;
@@ -767,8 +720,18 @@ public final class Simulation<M, S> {
         return passReport;
     }
 
-    FaultSettings faults() {
-        return roles.isEmpty() ? faults : faults.forRoles();
+    /** Returns the faults of the nemesis, which has none if there is a plan. */
+    FaultSelection faults() {
+        return plan.isPresent() ? new FaultSelection(List.of()) : faults;
+    }
+
+    Optional<FaultPlan> plan() {
+        return plan;
+    }
+
+    /** Returns the outages that a single node may suffer. */
+    List<Outage> outages() {
+        return Outage.within(faults.allowed());
     }
 
     /** Returns the faults that apply to this simulation, among those that a seed draws by themselves. */
@@ -785,9 +748,7 @@ public final class Simulation<M, S> {
      */
     boolean exposesAllClients() {
         return !roles.isEmpty()
-                || faults.named()
-                        .filter(selection -> selection.named().contains(Faults.CLIENTS))
-                        .isPresent();
+                || faults().named().contains(Faults.CLIENTS);
     }
 
     Optional<AdminPlan> drawAdministration(List<String> founders, RandomStreams streams) {
@@ -802,15 +763,6 @@ public final class Simulation<M, S> {
 
     boolean checksReplicas() {
         return checksReplicas;
-    }
-
-    boolean isThorough() {
-        return isThorough;
-    }
-
-    /** Returns the streams of a run. Only a thorough simulation has stable ones, so the seeds of the others keep their runs. */
-    RandomStreams streams(RandomStreams given) {
-        return isThorough ? given.stable() : given;
     }
 
     boolean healsMajorityFirst() {
@@ -866,30 +818,7 @@ public final class Simulation<M, S> {
      * @throws SimulationFailure if the run fails
      */
     public Report run(long seed, Scenario<M> scenario) {
-        return run(new RandomStreams(seed), scenario);
-    }
-
-    /**
-     * Runs the scenario with one seed and returns all its random choices, for {@link #replay}. This method returns
-     * normally even if the run fails.
-     */
-    public Choices record(long seed, Scenario<M> scenario) {
-        var choices = new Choices();
-        try {
-            run(new RandomStreams(seed).recordingTo(choices), scenario);
-        } catch (SimulationFailure failure) {
-            log.info("seed {} fails; {} choices were recorded", seed, choices.size());
-        }
-        return choices;
-    }
-
-    /**
-     * Runs the scenario with recorded, and possibly edited, random choices instead of a seed.
-     *
-     * @throws SimulationFailure if the run fails; its seed is 0
-     */
-    public Report replay(Choices choices, Scenario<M> scenario) {
-        return run(RandomStreams.replaying(choices), scenario);
+        return reportOf(new ScenarioRunner<>(this, scenario).attempt(new RandomStreams(seed), Optional.empty(), RunLog.plain()));
     }
 
     /**
@@ -936,10 +865,7 @@ public final class Simulation<M, S> {
      * @since 0.4.0
      */
     public void test(SimulatedWorkload workload) {
-        refuseForWorkload(
-                faults.named().isEmpty() && !faults.equals(FaultSettings.DEFAULT),
-                "faults or extraFaults",
-                "use nemesis");
+        refuseForWorkload(plan.isPresent(), "a FaultPlan", "use nemesis");
         refuseForWorkload(
                 adminPlan.isPresent() || !adminKinds.isEmpty(),
                 "administration",
@@ -954,7 +880,6 @@ public final class Simulation<M, S> {
                 !takesEarlySnapshots || !checksReplicas || !summaryListeners.isEmpty(),
                 "earlySnapshots, compareReplicas or onSummary",
                 "write a scenario");
-        var selection = faults.named().orElseGet(() -> FaultSelection.parse(FaultSelection.ALL));
         var phases = new ClusterSpec.Phases(chaos, settle, recoveryLimit, healsMajorityFirst);
         var cluster = new ClusterSpec<>(
                 payloads,
@@ -964,14 +889,14 @@ public final class Simulation<M, S> {
                 nodeIds,
                 roles.application(),
                 latency,
-                selection,
+                faults,
                 phases,
                 stepBudget,
                 findingRules,
                 passReport,
                 runListener,
                 replayCommand);
-        copy().thorough().sweep(seeds, workload.on(cluster), true);
+        sweep(seeds, workload.on(cluster), true);
     }
 
     private static void refuseForWorkload(boolean isUsed, String methods, String remedy) {
@@ -984,23 +909,21 @@ public final class Simulation<M, S> {
     private <T extends Trial> void sweep(List<Long> all, Subject<T> subject, boolean shrinks) {
         atLeast(1, all.size(), "the number of seeds");
         var exported =
-                all.subList(0, isThorough && transcription.isPresent() ? Math.min(all.size(), SecondJvm.SEEDS) : 0);
+                all.subList(0, transcription.isPresent() ? Math.min(all.size(), SecondJvm.SEEDS) : 0);
         int count = transcription.filter(Transcription::endsSweep).isPresent() ? exported.size() : all.size();
         boolean goesOn = budget.isPositive()
                 && !isReplay
                 && transcription.filter(Transcription::endsSweep).isEmpty();
-        boolean learns = goesOn && isThorough;
         long lastSeed = all.getLast();
         var sweep = new Sweep<T>(
                 (seed, purpose) -> subject.run(
                         seed,
                         purpose != Sweep.Purpose.SINGLE || exported.contains(seed),
-                        learns,
-                        isReplay && purpose != Sweep.Purpose.SECOND),
+                        goesOn, isReplay && purpose != Sweep.Purpose.SECOND),
                 index -> index < count ? all.get(index) : lastSeed + 1 + index - count,
                 new Sweep.Length(count, goesOn ? Integer.MAX_VALUE : count, budget.toNanos()),
                 isReplay || goesOn || all.size() > 1 ? repeatEvery : 0);
-        if (learns) {
+        if (goesOn) {
             sweep.learn();
         }
         sweep.reportProgress(PROGRESS_EVERY_NANOS, log::info);
@@ -1053,10 +976,6 @@ public final class Simulation<M, S> {
             throw FailureReport.notDeterministic(seed, second, difference, commandFor(seed));
         });
         return report;
-    }
-
-    private Report run(RandomStreams streams, Scenario<M> scenario) {
-        return reportOf(new ScenarioRunner<>(this, scenario).attempt(streams, Optional.empty(), RunLog.plain()));
     }
 
     private Report reportOf(Attempt attempt) {

@@ -20,8 +20,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One run of a {@link Simulation}. A {@link Scenario} uses it to create clients, schedule actions in virtual time,
@@ -41,8 +39,6 @@ import org.slf4j.LoggerFactory;
  * @param <M> the payload type of the service
  */
 public final class SimulationRun<M> {
-    private static final Logger logger = LoggerFactory.getLogger(SimulationRun.class);
-
     /** Nodes that are down again after this fraction (one tenth) of the settling phase are restarted once more. */
     private static final int RESTART_SHARE = 10;
 
@@ -262,8 +258,7 @@ public final class SimulationRun<M> {
      * assume that all of them ran. If the chaos phase is already over, the action runs for five seconds, and at least once.
      *
      * @param period the virtual time between executions
-     * @throws IllegalArgumentException if {@code period} is not positive, or if the simulation is
-     *     {@linkplain Simulation#thorough thorough} and the action would never run
+     * @throws IllegalArgumentException if {@code period} is not positive, or if the action would never run
      */
     public void every(Duration period, Runnable action) {
         if (!period.isPositive()) {
@@ -271,7 +266,7 @@ public final class SimulationRun<M> {
         }
         if (isSettled || agenda.nowNanos() > chaosNanos) {
             pending.runAsFinal(() -> repeat(period, LAST_REPLIES.dividedBy(period), action));
-        } else if (simulation.isThorough() && !world.isFixed() && agenda.nowNanos() + period.toNanos() > chaosNanos) {
+        } else if (!world.isFixed() && agenda.nowNanos() + period.toNanos() > chaosNanos) {
             throw new IllegalArgumentException("an action with the period " + period + " would never run, because the"
                     + " chaos phase ends at " + Wording.time(chaosNanos) + "; shorten the period");
         } else {
@@ -403,16 +398,6 @@ public final class SimulationRun<M> {
         cluster.scripted().inject(fault);
     }
 
-    /**
-     * Applies an extra fault immediately. It repairs itself after its duration, or at the end of the chaos phase.
-     *
-     * @throws IllegalArgumentException if the fault names an unknown node
-     * @since 0.3.0
-     */
-    public void inject(ExtraFault fault) {
-        cluster.scripted().inject(fault);
-    }
-
     /** Goes through the phases of a run: faults, the time to settle, the last requests, and the checks. */
     void play(Scenario<M> scenario) {
         cluster.startFaults();
@@ -529,14 +514,9 @@ public final class SimulationRun<M> {
         pending.hurry();
         advanceWhile(pending::isAwaiting, timeline.nowNanos() + LAST_REPLIES.toNanos());
         pending.oldestFinal().ifPresent(open -> {
-            var problem = "the final requests do not end: " + open + " is still open at "
+            throw new AssertionError("the final requests do not end: " + open + " is still open at "
                     + Wording.time(timeline.nowNanos()) + ", so the assertions that follow it have not run."
-                    + " If this loop is meant to be endless, call run.finish() to end the run";
-            // A loop whose calls succeed may be a watch or a monitor, which is not waiting for anything.
-            if (simulation.isThorough() || pending.isFinalCallRefused()) {
-                throw new AssertionError(problem);
-            }
-            logger.warn("seed {}: {}", streams.seed(), problem);
+                    + " If this loop is meant to be endless, call run.finish() to end the run");
         });
         pending.abandon();
     }

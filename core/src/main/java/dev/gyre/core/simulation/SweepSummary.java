@@ -21,7 +21,7 @@ import java.util.TreeMap;
  * @see Simulation#onSummary
  */
 public final class SweepSummary {
-    /** The injections by the name of the fault, or of its {@link FaultKind} or {@link ExtraFaultKind}. */
+    /** The injections by the name of the fault. */
     private final Map<String, Injections> faults = new LinkedHashMap<>();
 
     private final Map<String, Outcomes> requests = new TreeMap<>();
@@ -153,24 +153,9 @@ public final class SweepSummary {
         return repeated;
     }
 
-    /** Returns how often a kind of fault was injected, whether generated, planned or injected by the scenario. */
-    public long injections(FaultKind kind) {
-        return injectionsOf(kind.name())
-                + kind.faultName().map(this::injectionsOf).orElse(0L);
-    }
-
     /**
-     * Returns how often a kind of extra fault was injected. Fault points count each time that one fires.
-     *
-     * @since 0.3.0
-     */
-    public long injections(ExtraFaultKind kind) {
-        return injectionsOf(kind.name())
-                + kind.faultNames().stream().mapToLong(this::injectionsOf).sum();
-    }
-
-    /**
-     * Returns how often a fault of {@link Simulation#nemesis} was injected.
+     * Returns how often a fault of {@link Simulation#nemesis} was injected. A {@link Fault} of a plan or a scenario counts under the
+     * name of the one with the same effect. Fault points count each time that one fires.
      *
      * @param fault its name, such as {@code kill-process}
      * @since 0.4.0

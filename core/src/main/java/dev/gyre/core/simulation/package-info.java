@@ -5,11 +5,11 @@
  * <h2>Describe the cluster</h2>
  *
  * <p>A {@link dev.gyre.core.simulation.Simulation} names the service and the faults that it must tolerate. The defaults
- * are three nodes, a mean latency of 10 ms, 30 seconds of faults and 10 seconds to settle.
+ * are 30 seconds of all faults and 10 seconds to settle. Each seed draws the latency, and three to five nodes.
  *
  * <pre>{@code
  * private final Simulation<Msg, Tick> cluster =
- *         Simulation.of(Msg.class, GossipSet::right).nodes(5).faults(FaultKind.WITHOUT_CRASHES);
+ *         Simulation.of(Msg.class, GossipSet::right).nodes(5).nemesis("without-crashes");
  * }</pre>
  *
  * <h2>Write a scenario</h2>
@@ -62,14 +62,12 @@
  * <h2>Replay a failure</h2>
  *
  * <p>A failing run throws a {@link dev.gyre.core.simulation.SimulationFailure} that names the seed and the faults.
- * Running that seed again reproduces the failure. The run's random choices can also be recorded, edited and replayed.
+ * Running that seed again reproduces the failure.
  *
  * <pre>{@code
- * var wrong = Simulation.of(Msg.class, GossipSet::wrong).faults(FaultKind.WITHOUT_CRASHES);
+ * var wrong = Simulation.of(Msg.class, GossipSet::wrong).nemesis("without-crashes");
  * var failure = assertThrows(SimulationFailure.class, () -> wrong.sweep(1, 100, nothingAcknowledgedIsLost));
  * assertThrows(SimulationFailure.class, () -> wrong.run(failure.seed(), nothingAcknowledgedIsLost));
- * var choices = wrong.record(failure.seed(), nothingAcknowledgedIsLost);
- * assertThrows(SimulationFailure.class, () -> wrong.replay(choices, nothingAcknowledgedIsLost));
  * }</pre>
  *
  * <p>Replay works only if the service and the scenario are deterministic. This checks it by running a seed twice and

@@ -11,9 +11,6 @@ import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
-import java.util.EnumSet;
-import java.util.List;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
@@ -52,8 +49,8 @@ class DiskFaultsTest {
         run.check(() -> assertThat(acknowledged).hasSizeGreaterThan(10));
     }
 
-    private static void isFound(UnaryOperator<Care> mistake, Set<FaultKind> kinds) {
-        var simulation = cluster(mistake).faults(kinds);
+    private static void isFound(UnaryOperator<Care> mistake, String... faults) {
+        var simulation = cluster(mistake).nemesis(faults);
         assertThatThrownBy(() -> simulation.sweep(1, 100, DiskFaultsTest::nothingAcknowledgedIsLost))
                 .isInstanceOf(SimulationFailure.class);
     }
@@ -73,25 +70,25 @@ class DiskFaultsTest {
     @Test
     @EveryCommit
     void acknowledgementBeforeTheSyncIsFound() {
-        isFound(care -> new Care(false, true, true, true), EnumSet.of(FaultKind.CRASH));
+        isFound(care -> new Care(false, true, true, true), "kill");
     }
 
     @Test
     @Slow
     void newFileWhoseNameWasNotSyncedIsFound() {
-        isFound(care -> new Care(true, false, true, true), EnumSet.of(FaultKind.CRASH));
+        isFound(care -> new Care(true, false, true, true), "kill");
     }
 
     @Test
     @Slow
     void tornRecordThatNobodyChecksIsFound() {
-        isFound(care -> new Care(true, true, false, true), EnumSet.of(FaultKind.CRASH, FaultKind.SLOW_DISK));
+        isFound(care -> new Care(true, true, false, true), "kill", "slow-disk");
     }
 
     @Test
     @EveryCommit
     void acknowledgementAfterAFailedSyncIsFound() {
-        isFound(care -> new Care(true, true, true, false), EnumSet.of(FaultKind.CRASH, FaultKind.FAILED_SYNC));
+        isFound(care -> new Care(true, true, true, false), "kill", "failed-sync");
     }
 
     @Test
@@ -120,15 +117,23 @@ class DiskFaultsTest {
     }
 
     @Test
-    void swarmFlipsBitsOfOneNodeOnly() {
-        for (int seed = 0; seed < 50; seed++) {
-            var plan = FaultKind.swarm(
-                    EnumSet.of(FaultKind.FLIPPED_BIT),
-                    List.of("n0", "n1", "n2"),
-                    Duration.ofSeconds(30),
-                    new RandomStreams(seed));
-            assertThat(plan.steps().stream().map(step -> ((Fault.FlippedBit) step.fault()).node()))
-                    .satisfies(nodes -> assertThat(Set.copyOf(nodes)).hasSizeLessThanOrEqualTo(1));
+    void nemesisFlipsBitsOfOneNodeOnly() {
+        var idle = Simulation.<Msg, Void>of(Msg.class, node -> (event, network) -> {}).nemesis("flipped-bit");
+        var victims = new TreeSet<String>();
+        for (int seed = 1; seed <= 10; seed++) {
+            var nodes = new ScenarioRunner<>(idle, run -> {})
+                    .run(seed, false, false, false).script().faults().stream()
+                            .filter(fault -> fault.fault().equals("flipped-bit"))
+                            .map(fault -> fault.what().getFirst().substring(0, 2))
+                            .toList();
+            assertThat(nodes).hasSizeGreaterThan(1).containsOnly(nodes.getFirst());
+            victims.addAll(nodes);
         }
+        assertThat(victims).hasSizeGreaterThan(1);
+    }
+
+    @Test
+    void bitsThatTheNemesisFlipsAreFoundByThoseWhoLook() {
+        isFound(care -> care, "flipped-bit", "kill");
     }
 }

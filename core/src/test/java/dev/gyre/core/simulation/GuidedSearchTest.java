@@ -174,9 +174,7 @@ class GuidedSearchTest {
     }
 
     @Test
-    void onlyThoroughSimulationsWithoutAPlanAreGuided() {
-        assertThat(guidedSeeds(1)).isEmpty();
-        cluster.thorough();
+    void onlySimulationsWithoutAPlanAreGuided() {
         assertThat(guidedSeeds(1)).isNotEmpty();
         cluster.faults(FaultPlan.NONE);
         assertThat(guidedSeeds(1)).isEmpty();

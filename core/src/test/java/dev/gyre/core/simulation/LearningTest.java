@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the stable random numbers of thorough simulations, the seeds that continue a run, and the search that uses them. */
+/** Tests the stable random numbers of simulations, the seeds that continue a run, and the search that uses them. */
 @EveryCommit
 class LearningTest {
     private static final Duration TICK = Duration.ofMillis(250);
@@ -82,7 +82,6 @@ class LearningTest {
 
     private static <S> Simulation<Msg, S> quiet(Simulation<Msg, S> simulation) {
         return simulation
-                .thorough()
                 .faults(FaultPlan.NONE)
                 .latency(Latency.exponential(Duration.ofMillis(5)))
                 .chaos(Duration.ofSeconds(10))

@@ -59,7 +59,6 @@ class NamedFaultsTest {
 
         var summary = summaries.getFirst();
         assertThat(List.of("kill", "kill-process", "clog")).allMatch(fault -> summary.injectionsOf(fault) > 0);
-        assertThat(summary.injections(FaultKind.CRASH)).isEqualTo(summary.injectionsOf("kill"));
         assertThat(summary.injectionsOf("pause")).isZero();
     }
 
@@ -120,17 +119,6 @@ class NamedFaultsTest {
 
             assertThat(drawn.failure()).isEmpty();
             assertThat(messages(followed)).as("seed %d", seed).isNotEmpty().isEqualTo(messages(drawn));
-        }
-    }
-
-    @Test
-    void recordedChoicesRepeatALateSeed() {
-        var cluster = impatient(Duration.ofDays(9)).nemesis("all");
-        for (long seed = 1_000; seed < 1_010; seed++) {
-            var choices = cluster.record(seed, run -> {}).without(0, 0);
-
-            assertThat(cluster.replay(choices, run -> {}).hash())
-                    .isEqualTo(cluster.run(seed, run -> {}).hash());
         }
     }
 

@@ -91,17 +91,16 @@ class PendingWorkTest {
     }
 
     @Test
-    void endlessLoopOfServedRequestsFailsOnlyAThoroughRun() {
+    void endlessLoopOfServedRequestsFailsTheRun() {
         Scenario<Msg> watching = run -> run.whenSettled(() -> pingForEver(run));
 
-        answering().run(1, watching);
-        assertThatThrownBy(() -> answering().thorough().run(1, watching))
+        assertThatThrownBy(() -> answering().run(1, watching))
                 .hasMessageContaining("the final requests do not end");
     }
 
     @Test
     void clientThatPollsFromTheStartHardlyProlongsTheRun() {
-        var report = silent().thorough().run(1, PendingWorkTest::pingForEver);
+        var report = silent().run(1, PendingWorkTest::pingForEver);
 
         assertThat(report.simulated()).isBetween(Duration.ofSeconds(16), Duration.ofSeconds(21));
     }
@@ -125,13 +124,12 @@ class PendingWorkTest {
     }
 
     @Test
-    void thoroughRunRefusesFaultsAndActionsBeyondTheChaosPhase() {
+    void runRefusesFaultsAndActionsBeyondTheChaosPhase() {
         var late = FaultPlan.NONE.with(Duration.ofSeconds(10), new Fault.Crash("n0"));
 
-        silent().faults(late).run(1, run -> run.every(DAY, PendingWorkTest::fail));
-        assertThatThrownBy(() -> silent().thorough().faults(late).run(1, run -> {}))
+        assertThatThrownBy(() -> silent().faults(late).run(1, run -> {}))
                 .hasMessageContaining("Crash[node=n0] would never be injected");
-        assertThatThrownBy(() -> silent().thorough().run(1, run -> run.every(DAY, () -> {})))
+        assertThatThrownBy(() -> silent().run(1, run -> run.every(DAY, () -> {})))
                 .hasMessageContaining("would never run");
     }
 }

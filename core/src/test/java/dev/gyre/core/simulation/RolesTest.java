@@ -274,10 +274,6 @@ class RolesTest {
                 .withMessageContaining("already has a role named store");
         assertThatThrownBy(() -> Simulation.of(gateways).run(1, run -> run.client(stores)))
                 .hasMessageContaining("has no role named store");
-        assertThatThrownBy(() -> Simulation.of(gateways)
-                        .faults(FaultKind.WITHOUT_CRASHES)
-                        .run(1, run -> {}))
-                .hasMessageContaining("call nemesis");
         assertThatThrownBy(() -> Simulation.of(gateways).nodes(5)).hasMessageContaining("the role gateway");
     }
 

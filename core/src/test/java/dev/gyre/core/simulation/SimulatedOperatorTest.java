@@ -201,7 +201,7 @@ class SimulatedOperatorTest {
 
     @Test
     void aFailureIsShrunkToTheAdministrationThatCausesIt() {
-        var simulation = cluster().faults(FaultKind.WITHOUT_CRASHES).administration(AdminKind.ALL);
+        var simulation = cluster().nemesis("without-crashes").administration(AdminKind.ALL);
 
         assertThatThrownBy(() -> simulation.test(run -> {
                     found(run);

@@ -9,7 +9,6 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Service;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert;
@@ -62,7 +61,7 @@ class SimulatedWorkTest {
     @Test
     void workIsDoneLaterAndItsOutcomeIsAnEvent() {
         List<Outcome<Msg>> outcomes = new ArrayList<>();
-        simulation().faults(EnumSet.noneOf(FaultKind.class)).run(1, run -> callOften(run, outcomes));
+        simulation().faults(FaultPlan.NONE).run(1, run -> callOften(run, outcomes));
         assertThat(outcomes).hasSize(100).allMatch(outcome -> outcome instanceof Outcome.Ok);
         assertThat(asked).hasSize(100);
     }
@@ -94,7 +93,7 @@ class SimulatedWorkTest {
 
     @Test
     void crashLosesWorkOrItsOutcomeAndASeedRepeatsIt() {
-        var simulation = simulation().faults(EnumSet.of(FaultKind.CRASH, FaultKind.LOSS, FaultKind.PAUSE));
+        var simulation = simulation().nemesis("kill", "loss", "pause");
         int lost = 0;
         for (long seed = 1; seed <= 20; seed++) {
             List<Outcome<Msg>> outcomes = new ArrayList<>();

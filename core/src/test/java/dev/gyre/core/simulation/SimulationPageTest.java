@@ -17,7 +17,7 @@ class SimulationPageTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private final Simulation<Msg, Tick> cluster =
-            Simulation.of(Msg.class, GossipSet::right).nodes(5).faults(FaultKind.WITHOUT_CRASHES);
+            Simulation.of(Msg.class, GossipSet::right).nodes(5).nemesis("without-crashes");
 
     private final Scenario<Msg> nothingAcknowledgedIsLost = run -> {
         var client = run.client();
@@ -55,11 +55,9 @@ class SimulationPageTest {
 
     @Test
     void seedThatFailsIsReplayed() {
-        var wrong = Simulation.of(Msg.class, GossipSet::wrong).faults(FaultKind.WITHOUT_CRASHES);
+        var wrong = Simulation.of(Msg.class, GossipSet::wrong).nemesis("without-crashes");
         var failure = assertThrows(SimulationFailure.class, () -> wrong.sweep(1, 100, nothingAcknowledgedIsLost));
         assertThrows(SimulationFailure.class, () -> wrong.run(failure.seed(), nothingAcknowledgedIsLost));
-        var choices = wrong.record(failure.seed(), nothingAcknowledgedIsLost);
-        assertThrows(SimulationFailure.class, () -> wrong.replay(choices, nothingAcknowledgedIsLost));
     }
 
     @Test

@@ -26,7 +26,7 @@ class SimulationTest {
 
     private static Simulation<GossipSet.Msg, GossipSet.Tick> cluster(
             ServiceFactory<GossipSet.Msg, GossipSet.Tick> factory) {
-        return Simulation.of(GossipSet.Msg.class, factory).nodes(5).faults(FaultKind.WITHOUT_CRASHES);
+        return Simulation.of(GossipSet.Msg.class, factory).nodes(5).nemesis("without-crashes");
     }
 
     /** Adds ten elements a second; in the end every node must have every element whose addition was acknowledged. */
@@ -164,48 +164,6 @@ class SimulationTest {
     void hashIsTheSameOnEveryJdk() {
         var report = cluster(GossipSet::right).run(42, SimulationTest::nothingAcknowledgedIsLost);
         assertThat(Long.toHexString(report.hash())).isEqualTo("e2b7ac6c6e5023f1");
-    }
-
-    @Test
-    void whatChanceDecidedReplaysTheRun() {
-        var simulation = cluster(GossipSet::right);
-        var choices = simulation.record(7, SimulationTest::nothingAcknowledgedIsLost);
-        var report = simulation.run(7, SimulationTest::nothingAcknowledgedIsLost);
-        var replayed = simulation.replay(choices, SimulationTest::nothingAcknowledgedIsLost);
-        assertThat(replayed.hash()).isEqualTo(report.hash());
-        assertThat(replayed.plan()).isEqualTo(report.plan());
-        assertThat(choices.stream(0)).isEqualTo("swarm PARTITION");
-    }
-
-    @Test
-    @EveryCommit
-    void changedChoicesGiveAnotherRunThatIsJustAsExact() {
-        var simulation = cluster(GossipSet::right);
-        var choices = simulation.record(7, SimulationTest::nothingAcknowledgedIsLost);
-        int half = choices.size() / 2;
-        for (var changed : List.of(choices.with(0, ~choices.value(0)), choices.without(half, choices.size()))) {
-            var report = simulation.replay(changed, SimulationTest::nothingAcknowledgedIsLost);
-            assertThat(report.hash())
-                    .isEqualTo(simulation
-                            .replay(changed, SimulationTest::nothingAcknowledgedIsLost)
-                            .hash())
-                    .isNotEqualTo(simulation
-                            .replay(choices, SimulationTest::nothingAcknowledgedIsLost)
-                            .hash());
-        }
-    }
-
-    @Test
-    void choicesOfARunThatFailsFailAgain() {
-        var simulation = cluster(GossipSet::wrong);
-        var failure = failureOf(() -> simulation.sweep(1, 20, SimulationTest::nothingAcknowledgedIsLost));
-        var choices = simulation.record(failure.seed(), SimulationTest::nothingAcknowledgedIsLost);
-        assertThat(failureOf(() -> simulation.replay(choices, SimulationTest::nothingAcknowledgedIsLost)))
-                .hasRootCauseMessage(rootOf(failure).getMessage());
-    }
-
-    private static Throwable rootOf(Throwable failure) {
-        return failure.getCause() == null ? failure : rootOf(failure.getCause());
     }
 
     @Test

@@ -9,7 +9,6 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.SimulationHooks;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -91,7 +90,7 @@ class SweepTest {
     void summaryCountsFaultsAndRequestsByKind() {
         var summaries = new ArrayList<SweepSummary>();
         answering(() -> "a")
-                .faults(EnumSet.of(FaultKind.PARTITION))
+                .nemesis("services")
                 .nodes(1)
                 .replaying(1)
                 .onSummary(summaries::add)
@@ -105,16 +104,16 @@ class SweepTest {
             run.client().call("n2", new Msg.Put(), SECOND);
         });
 
-        assertThat(summaries.getFirst().toString()).contains("PARTITION: never");
+        assertThat(summaries.getFirst().toString()).contains("services: never");
         var summary = summaries.getLast();
-        assertThat(summary.injections(FaultKind.CRASH)).isEqualTo(8);
+        assertThat(summary.injectionsOf("kill")).isEqualTo(8);
         assertThat(summary.served("get")).isEqualTo(4);
         assertThat(summary.seedsWith("n2 is asked")).isEqualTo(4);
         assertThat(summary).hasToString("""
                 4 seeds ran, 1 of them twice to check determinism
                   requests   get: 4 ok, 0 failed, 4 unknown
                              put: 0 ok, 4 failed, 0 unknown (never served)
-                  faults     CRASH: 8 times in 4 seeds
+                  faults     kill: 8 times in 4 seeds
                   sometimes  "n2 is asked" held in 4 seeds""");
     }
 

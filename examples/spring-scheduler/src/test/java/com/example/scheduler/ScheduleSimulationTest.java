@@ -6,7 +6,6 @@ import com.example.scheduler.Schedule.Claim;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.simulation.AdminKind;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.junit.SimulationTest;
@@ -17,7 +16,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -33,7 +31,7 @@ class ScheduleSimulationTest {
         simulation
                 .running(ReplicaProtocol.class, this::instance)
                 .nodes(3)
-                .faults(EnumSet.allOf(FaultKind.class))
+                .nemesis("all", "flipped-bit")
                 .administration(AdminKind.ALL)
                 .test(newRun -> {
                     run = newRun;

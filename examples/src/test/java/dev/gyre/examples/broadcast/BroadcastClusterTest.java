@@ -7,7 +7,6 @@ import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.host.Flags;
 import dev.gyre.core.host.StreamCluster;
 import dev.gyre.core.simulation.Fault;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
@@ -101,7 +100,7 @@ final class BroadcastClusterTest {
     void everyElementReachesAllNodesUnderEveryFaultButCrashes(String topology) {
         cluster(9, factory(options("--topology", topology, "--batch-ms", "50")))
                 .latency(Latency.exponential(Duration.ofMillis(100)))
-                .faults(FaultKind.WITHOUT_CRASHES)
+                .nemesis("without-crashes")
                 .sweep(SEEDS.first(), SEEDS.count(), run -> {
                     var client = run.client();
                     var count = new AtomicInteger();

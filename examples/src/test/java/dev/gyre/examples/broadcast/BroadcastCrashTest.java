@@ -8,7 +8,6 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.Topology;
-import dev.gyre.core.simulation.ExtraFault;
 import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Simulation;
@@ -77,7 +76,7 @@ final class BroadcastCrashTest {
             run.inject(new Fault.Crash("n0"));
             client.call("n1", new Msg.Broadcast(7), SECOND).whenDone(stored -> {
                 run.inject(new Fault.Crash("n1"));
-                run.inject(new ExtraFault.HungDisk("n1", SECOND.multipliedBy(5)));
+                run.inject(new Fault.HungDisk("n1", SECOND.multipliedBy(5)));
                 run.after(SECOND, () -> List.of("n0", "n1").forEach(node -> run.inject(new Fault.Restart(node))));
             });
             run.after(SECOND.multipliedBy(4), () -> expectElements(run, "n0", List.of()));

@@ -23,7 +23,6 @@ import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.core.kv.KvMessage;
 import dev.gyre.core.kv.service.SeqKvService;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
@@ -131,7 +130,7 @@ final class GCounterNodeTest {
     @Sweep
     void everythingIsCountedUnderEveryFaultButCrashes() {
         cluster()
-                .faults(FaultKind.WITHOUT_CRASHES)
+                .nemesis("without-crashes")
                 .sweep(SEEDS.first(), SEEDS.count(), GCounterNodeTest::everythingIsCounted);
     }
 

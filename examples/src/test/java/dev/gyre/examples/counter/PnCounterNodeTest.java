@@ -16,7 +16,6 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.Timers;
 import dev.gyre.core.host.StreamCluster;
 import dev.gyre.core.simulation.Fault;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
@@ -118,7 +117,7 @@ final class PnCounterNodeTest {
     void nodesAgreeAfterEveryFaultButCrashes() {
         Simulation.of(Msg.class, PnCounterNode::new)
                 .nodes(5)
-                .faults(FaultKind.WITHOUT_CRASHES)
+                .nemesis("without-crashes")
                 .sweep(SEEDS.first(), SEEDS.count(), run -> {
                     var client = run.client();
                     var expected = new AtomicLong();

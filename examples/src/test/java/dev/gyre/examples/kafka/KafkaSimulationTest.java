@@ -3,7 +3,6 @@ package dev.gyre.examples.kafka;
 import dev.gyre.core.checker.kafka.KafkaReply;
 import dev.gyre.core.checker.kafka.KafkaRequest;
 import dev.gyre.core.checker.kafka.LogEntry;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.examples.Processes;
@@ -60,13 +59,13 @@ final class KafkaSimulationTest {
     @Sweep
     @EveryCommit
     void nothingIsLostDoubledSkippedOrTakenBack() {
-        cluster(3).faults(FaultKind.WITHOUT_CRASHES).sweep(SEEDS.first(), SEEDS.count(), KafkaSimulationTest::logsHold);
-        cluster(3).faults(FaultKind.WITHOUT_CRASHES).verify(51, KafkaSimulationTest::logsHold);
+        cluster(3).nemesis("without-crashes").sweep(SEEDS.first(), SEEDS.count(), KafkaSimulationTest::logsHold);
+        cluster(3).nemesis("without-crashes").verify(51, KafkaSimulationTest::logsHold);
     }
 
     @Test
     @Slow
     void oneNodeAloneHoldsToo() {
-        cluster(1).faults(FaultKind.WITHOUT_CRASHES).sweep(1, 5, KafkaSimulationTest::logsHold);
+        cluster(1).nemesis("without-crashes").sweep(1, 5, KafkaSimulationTest::logsHold);
     }
 }

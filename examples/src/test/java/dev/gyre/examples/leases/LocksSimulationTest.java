@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.core.simulation.AdminKind;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationFailure;
 import dev.gyre.examples.leases.Locks.Command;
@@ -21,7 +20,6 @@ import dev.gyre.testsupport.EveryCommit;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
-import java.util.EnumSet;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@link Contention} under all faults and changes of membership. */
@@ -31,7 +29,7 @@ final class LocksSimulationTest {
     private static void sweep(ReplicaSpec<Command, Reply, ?> spec, long firstSeed, int seeds) {
         Simulation.of(ReplicaProtocol.class, ReplicaService.factory(spec))
                 .nodes(3)
-                .faults(EnumSet.allOf(FaultKind.class))
+                .nemesis("all", "flipped-bit")
                 .administration(AdminKind.ALL)
                 // A watch loses several seconds at each node that it tries and that has left the group.
                 .settle(Duration.ofMinutes(1))

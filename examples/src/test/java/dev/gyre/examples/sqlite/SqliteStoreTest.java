@@ -9,7 +9,6 @@ import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.host.LocalHost;
 import dev.gyre.core.host.LocalSettings;
 import dev.gyre.core.simulation.AdminKind;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.examples.sqlite.SqliteStore.Command;
@@ -40,7 +39,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -108,7 +106,7 @@ class SqliteStoreTest {
             ServiceFactory<ReplicaProtocol, Runnable> factory = node -> replica(node, stores, root);
             Simulation.of(ReplicaProtocol.class, factory)
                     .nodes(3)
-                    .faults(EnumSet.allOf(FaultKind.class))
+                    .nemesis("all", "flipped-bit")
                     .administration(AdminKind.ALL)
                     .run(seed, SqliteStoreTest::count);
             for (var store : stores.values()) {

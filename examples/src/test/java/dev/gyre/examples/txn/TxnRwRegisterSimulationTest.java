@@ -12,7 +12,6 @@ import dev.gyre.core.checker.elle.RwRegisterChecker;
 import dev.gyre.core.history.Operation;
 import dev.gyre.core.kv.RegisterOp.Read;
 import dev.gyre.core.kv.RegisterOp.Write;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.examples.Processes;
@@ -26,7 +25,6 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -115,17 +113,16 @@ final class TxnRwRegisterSimulationTest {
     @EveryCommit
     void replicasAreReadCommittedAndAgreeInTheEnd() {
         cluster()
-                .faults(FaultKind.WITHOUT_CRASHES)
+                .nemesis("without-crashes")
                 .sweep(SEEDS.first(), SEEDS.count(), TxnRwRegisterSimulationTest::committedAloneIsRead);
-        cluster().faults(FaultKind.WITHOUT_CRASHES).verify(51, TxnRwRegisterSimulationTest::committedAloneIsRead);
+        cluster().nemesis("without-crashes").verify(51, TxnRwRegisterSimulationTest::committedAloneIsRead);
     }
 
     @Test
     @Sweep
     @EveryCommit
     void everyTransactionIsServedWhateverTheNetworkDoes() {
-        var network = Set.copyOf(EnumSet.range(FaultKind.PARTITION, FaultKind.DUPLICATION));
-        cluster().faults(network).sweep(SEEDS.first(), SEEDS.count(), run -> {
+        cluster().nemesis("partition", "one-way", "slow", "clog", "loss", "duplicate").sweep(SEEDS.first(), SEEDS.count(), run -> {
             var processes = transactions(run);
             run.check(() ->
                     assertThat(processes.history()).hasSizeGreaterThan(500).allMatch(Operation::isOk));

@@ -1,7 +1,6 @@
 package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.harness.RecoveryCheck;
-import dev.gyre.core.search.Edition;
 import dev.gyre.workloads.engine.RunPlan;
 import java.time.Duration;
 import picocli.CommandLine.Option;
@@ -50,6 +49,6 @@ final class LimitFlags {
             throw new UsageError(
                     "--heal majority tests recovery, which --recovery-limit 0 turns off; remove one of them");
         }
-        return new RunPlan.Conditions(init, recovery, healsMajority, false, Edition.CURRENT, false);
+        return new RunPlan.Conditions(init, recovery, healsMajority, false, false);
     }
 }

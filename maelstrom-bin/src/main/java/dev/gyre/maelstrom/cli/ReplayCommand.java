@@ -2,7 +2,6 @@ package dev.gyre.maelstrom.cli;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.gyre.core.search.Edition;
 import dev.gyre.maelstrom.store.HistoryDifference;
 import dev.gyre.maelstrom.store.HistoryFile;
 import dev.gyre.maelstrom.store.RunArguments;
@@ -65,6 +64,7 @@ final class ReplayCommand extends Subcommand {
                         + arguments.command() + "; reproduce the failure with maelstrom simulate");
             }
         }
+        ReplayFlagsCodec.checkRelease(arguments, folder, console);
         console.note("replaying " + quoted(folder) + ": maelstrom " + arguments.command() + " "
                 + String.join(" ", arguments.flags())
                 + (arguments.nodeArguments().isEmpty() ? "" : " -- " + String.join(" ", arguments.nodeArguments())));
@@ -81,11 +81,6 @@ final class ReplayCommand extends Subcommand {
                 var simulate = new SimulateCommand(console, store, arguments.nodeArguments());
                 var report = ReplayFlagsCodec.parse(simulate, arguments, folder)
                         .replay(logs, folder, stopAt == null ? 0 : stopAt);
-                if (arguments.edition() == Edition.RELEASE_0_2) {
-                    console.print(
-                            "Release 0.2 stored this run. It is repeated with the same load and faults, but lin-kv"
-                                    + " draws other operations now, and the final reads have changed.");
-                }
                 console.print(compare(folder, report));
                 yield report;
             }

@@ -1,5 +1,7 @@
 package dev.gyre.maelstrom.cli;
 
+import dev.gyre.workloads.shrink.ScriptFile;
+import java.nio.file.Files;
 import dev.gyre.maelstrom.store.RunArguments;
 import java.io.File;
 import java.nio.file.Path;
@@ -59,7 +61,7 @@ final class ReplayFlagsCodec {
         }
         flags.add("--seed");
         flags.add(Long.toString(seed));
-        return new RunArguments(command, flags, nodeArguments);
+        return new RunArguments(command, flags, nodeArguments, Version.read());
     }
 
     /** Returns the value to store. Paths become absolute, because a replay may start in another folder. */
@@ -86,14 +88,34 @@ final class ReplayFlagsCodec {
     static <C> C parse(C command, RunArguments arguments, Path folder) {
         try {
             new CommandLine(command).parseArgs(arguments.flags().toArray(String[]::new));
-            if (command instanceof SimulateCommand simulate) {
-                simulate.runAs(arguments.edition());
-            }
             return command;
         } catch (ParameterException e) {
             throw new UsageError(
                     folder.resolve(RunArguments.FILE) + " contains flags that this version does not support: "
                             + e.getMessage() + "; run the original command again");
+        }
+    }
+
+    /**
+     * Prepares to repeat a stored run. What a seed draws differs between releases, so a simulated run of another release can
+     * be repeated only from its script, and then not exactly.
+     *
+     * @throws UsageError if it has no script
+     */
+    static void checkRelease(RunArguments arguments, Path folder, Console console) {
+        if (arguments.release().equals(Version.read())) {
+            return;
+        }
+        var stored = "Release " + arguments.release() + " stored this run, and this is " + Version.read() + ". ";
+        if (!arguments.command().equals("simulate")) {
+            console.print(stored + "The seed may select other operations and faults now.");
+        } else if (Files.exists(folder.resolve(ScriptFile.NAME))) {
+            console.print(stored + "The operations and faults are those of its script, but delays and other random"
+                    + " choices differ, and so may the verdict.");
+        } else {
+            throw new UsageError(stored + "A seed replays only in its own release. Use that release, check the stored"
+                    + " history with maelstrom analyze, or search again with: maelstrom simulate "
+                    + String.join(" ", arguments.flags()));
         }
     }
 }

@@ -42,6 +42,7 @@ final class ShrinkCommand extends Subcommand {
                     + ", which cannot be repeated exactly; reproduce the failure with maelstrom"
                     + " simulate, and shrink that run");
         }
+        ReplayFlagsCodec.checkRelease(arguments, folder, console);
         var simulate = new SimulateCommand(console, store, arguments.nodeArguments());
         var parsed = ReplayFlagsCodec.parse(simulate, arguments, folder);
         return console.withProgress(() -> parsed.shrink(folder, shrinking));

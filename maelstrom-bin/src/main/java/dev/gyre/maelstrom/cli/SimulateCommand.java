@@ -7,7 +7,6 @@ import dev.gyre.core.audit.FindingRules;
 import dev.gyre.core.checker.Validity;
 import dev.gyre.core.harness.SecondJvm;
 import dev.gyre.core.harness.ShrinkBudget;
-import dev.gyre.core.search.Edition;
 import dev.gyre.core.search.Sweep;
 import dev.gyre.core.simulation.StepBudget;
 import dev.gyre.maelstrom.report.RunReport;
@@ -60,7 +59,6 @@ import picocli.CommandLine.Spec;
 final class SimulateCommand extends Subcommand {
     private final List<String> nodeArguments;
     private final int cores = Runtime.getRuntime().availableProcessors();
-    private Edition edition = Edition.CURRENT;
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -213,13 +211,8 @@ final class SimulateCommand extends Subcommand {
         return FindingRules.DEFAULT.allowing(allowedCodes).forbidding(forbiddenCodes);
     }
 
-    /** Makes this command interpret its flags as the release did that has stored a run. */
-    void runAs(Edition stored) {
-        edition = stored;
-    }
-
     private TestSettings settings(ProgramToSimulate nodes, long seed) {
-        return flags.simulated(nodes.name(), service, seed, !skipsVariation, edition);
+        return flags.simulated(nodes.name(), service, seed, !skipsVariation);
     }
 
     /** Returns whether seeds are repeated in a second JVM. The example nodes are known to be deterministic. */
@@ -370,8 +363,7 @@ final class SimulateCommand extends Subcommand {
 
     private RunArguments arguments(TestSettings settings) {
         var parsed = Objects.requireNonNull(spec).commandLine().getParseResult();
-        var arguments = ReplayFlagsCodec.of(parsed, settings.plan().random().seed(), nodeArguments);
-        return arguments.withEdition(edition);
+        return ReplayFlagsCodec.of(parsed, settings.plan().random().seed(), nodeArguments);
     }
 
     /**
@@ -448,7 +440,7 @@ final class SimulateCommand extends Subcommand {
 
     /** Returns the settings needed to check a stored history. */
     TestSettings settingsForAnalysis() {
-        return flags.simulated("", service, flags.seed().orElse(0L), !skipsVariation, edition);
+        return flags.simulated("", service, flags.seed().orElse(0L), !skipsVariation);
     }
 
     /** Repeats a stored run from its script if the folder has one, and otherwise from its seed. */

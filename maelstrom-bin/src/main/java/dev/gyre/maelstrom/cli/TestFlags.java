@@ -2,7 +2,6 @@ package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.host.Application;
 import dev.gyre.core.host.ServiceRole;
-import dev.gyre.core.search.Edition;
 import dev.gyre.core.search.World;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.workloads.result.Availability;
@@ -189,9 +188,9 @@ final class TestFlags {
      * @param varies whether the seed draws its world
      * @throws UsageError if the flags are invalid
      */
-    TestSettings simulated(String program, UserNodeClassFlags service, long runSeed, boolean varies, Edition edition) {
+    TestSettings simulated(String program, UserNodeClassFlags service, long runSeed, boolean varies) {
         faults.checkForSimulation();
-        return settingsOf(List.of(program), spec(service).simulated(runSeed, varies, edition));
+        return settingsOf(List.of(program), spec(service).simulated(runSeed, varies));
     }
 
     /** Returns the settings needed to check a stored history. The node executable need not exist. */

@@ -1,5 +1,6 @@
 package dev.gyre.maelstrom.cli;
 
+import java.io.UncheckedIOException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.IVersionProvider;
@@ -11,19 +12,21 @@ final class Version {
     private Version() {}
 
     /** Returns the version, such as {@code 1.2.0}. */
-    static String read() throws IOException {
+    static String read() {
         try (var in = Version.class.getResourceAsStream(RESOURCE)) {
             if (in == null) {
                 throw new IllegalStateException("the workbench's jar lacks " + RESOURCE);
             }
             return new String(in.readAllBytes(), StandardCharsets.UTF_8).strip();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + RESOURCE + " from the workbench's jar", e);
         }
     }
 
     /** The output of {@code maelstrom --version}. */
     static final class OfWorkbench implements IVersionProvider {
         @Override
-        public String[] getVersion() throws IOException {
+        public String[] getVersion() {
             return new String[] {"Gyre workbench " + read()};
         }
     }
@@ -31,7 +34,7 @@ final class Version {
     /** The output of {@code job --version}. */
     static final class OfJob implements IVersionProvider {
         @Override
-        public String[] getVersion() throws IOException {
+        public String[] getVersion() {
             return new String[] {"Gyre " + read()};
         }
     }

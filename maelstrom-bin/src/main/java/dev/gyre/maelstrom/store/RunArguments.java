@@ -2,7 +2,6 @@ package dev.gyre.maelstrom.store;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.gyre.core.search.Edition;
 import dev.gyre.workloads.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,11 +16,11 @@ import java.util.List;
  * @param command the subcommand, such as {@code simulate}
  * @param flags its flags, with this run's seed and with absolute paths
  * @param nodeArguments the arguments of the nodes
- * @param format the version of the flags' meaning: 1 in release 0.2, 2 in 0.3, 3 in 0.4, and {@link #FORMAT} since
+ * @param release the release of Gyre that made the run, such as {@code 0.6.0}
  */
-public record RunArguments(String command, List<String> flags, List<String> nodeArguments, int format) {
-    /** The format in which the flags that a simulation leaves out are drawn from its seed. */
-    public static final int FORMAT = 4;
+public record RunArguments(String command, List<String> flags, List<String> nodeArguments, String release) {
+    /** The releases whose files have no release, but a format from 1 to 4. */
+    private static final List<String> RELEASES_BY_FORMAT = List.of("0.2", "0.3", "0.4", "0.5");
 
     /** The name of the file in a run's folder. */
     public static final String FILE = "run.json";
@@ -32,35 +31,9 @@ public record RunArguments(String command, List<String> flags, List<String> node
         nodeArguments = List.copyOf(nodeArguments);
     }
 
-    /** Creates arguments in the current format. */
-    public RunArguments(String command, List<String> flags, List<String> nodeArguments) {
-        this(command, flags, nodeArguments, FORMAT);
-    }
-
-    /** Returns the rules by which the seed of a simulation became this run. */
-    public Edition edition() {
-        return switch (format) {
-            case 1 -> Edition.RELEASE_0_2;
-            case 2 -> Edition.RELEASE_0_3;
-            case 3 -> Edition.RELEASE_0_4;
-            default -> Edition.CURRENT;
-        };
-    }
-
-    /** Returns these arguments with the format of an edition. */
-    public RunArguments withEdition(Edition edition) {
-        int stored = switch (edition) {
-            case RELEASE_0_2 -> 1;
-            case RELEASE_0_3 -> 2;
-            case RELEASE_0_4 -> 3;
-            case CURRENT -> FORMAT;
-        };
-        return new RunArguments(command, flags, nodeArguments, stored);
-    }
-
     /** Writes the arguments to a run's folder. */
     public void write(StoreFolder folder) throws IOException {
-        var object = Json.object().put("format", format).put("command", command);
+        var object = Json.object().put("release", release).put("command", command);
         var flagArray = object.putArray("flags");
         flags.forEach(flagArray::add);
         var argumentArray = object.putArray("node-arguments");
@@ -81,7 +54,7 @@ public record RunArguments(String command, List<String> flags, List<String> node
                     command.textValue(),
                     texts(file, object, "flags"),
                     texts(file, object, "node-arguments"),
-                    object.path("format").asInt(1));
+                    release(object));
         } catch (NoSuchFileException e) {
             throw new UnreadableFile(
                     Files.isDirectory(folder)
@@ -91,6 +64,11 @@ public record RunArguments(String command, List<String> flags, List<String> node
         } catch (JsonProcessingException e) {
             throw new UnreadableFile(file + " is not JSON: " + e.getOriginalMessage() + "; was it edited?");
         }
+    }
+
+    private static String release(JsonNode object) {
+        int format = Math.clamp(object.path("format").asInt(1), 1, RELEASES_BY_FORMAT.size());
+        return object.path("release").asText(RELEASES_BY_FORMAT.get(format - 1));
     }
 
     private static List<String> texts(Path file, JsonNode object, String field) throws UnreadableFile {

@@ -3,7 +3,6 @@ package dev.gyre.maelstrom.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.checker.elle.ConsistencyModel;
-import dev.gyre.core.search.Edition;
 import dev.gyre.core.search.World;
 import dev.gyre.workloads.spec.Workloads;
 import org.junit.jupiter.api.Test;
@@ -13,7 +12,7 @@ class KeyWorkloadFlagsTest {
     private static TestSettings settings(String... arguments) {
         var flags = new TestFlags();
         CommandLine.populateCommand(flags, arguments);
-        return flags.simulated("node", new UserNodeClassFlags(), 1, false, Edition.CURRENT);
+        return flags.simulated("node", new UserNodeClassFlags(), 1, false);
     }
 
     @Test

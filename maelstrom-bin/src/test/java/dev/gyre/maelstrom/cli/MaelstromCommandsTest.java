@@ -2,7 +2,6 @@ package dev.gyre.maelstrom.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.core.search.Edition;
 import dev.gyre.testsupport.Executables;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +47,7 @@ class MaelstromCommandsTest extends CommandLineTest {
     private static TestSettings settings(String... flags) {
         var command = new TestFlags();
         new CommandLine(command).parseArgs(flags);
-        return command.simulated("x", new UserNodeClassFlags(), 1, false, Edition.CURRENT);
+        return command.simulated("x", new UserNodeClassFlags(), 1, false);
     }
 
     @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.harness.Lineage;
 import dev.gyre.core.harness.RecoveryCheck;
-import dev.gyre.core.search.Edition;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.testsupport.EveryCommit;
 import dev.gyre.testsupport.Slow;
@@ -148,34 +147,44 @@ class SimulatedWorldsTest extends CommandLineTest {
         assertThat(out()).startsWith("1 seeds passed");
     }
 
-    @Test
-    void runOfRelease02IsReplayedWithItsFixedLoadAndItsFaults() throws IOException {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            "other": 0         | 0.2
+            "format": 2        | 0.3
+            "format": 4        | 0.5
+            "release": "9.1.0" | 9.1.0
+            """)
+    void runOfAnotherReleaseIsAnalyzedButItsSeedIsNotReplayed(String field, String release) throws IOException {
         var stored = Files.createDirectories(folder().resolve("old"));
         Files.writeString(stored.resolve("run.json"), """
-                {"command": "simulate", "node-arguments": [],
-                 "flags": ["--workload", "echo", "--bin", "echo", "--nemesis", "all", "--seed", "7"]}""");
-
+                {"release": "%s", "command": "simulate", "node-arguments": [],
+                 "flags": ["--workload", "echo", "--bin", "echo", "--nemesis", "all", "--seed", "7"]}""".formatted(Version.read()));
         assertThat(command("replay FOLDER/old")).as(out()).isZero();
+        Files.copy(store().resolve("latest/history.jsonl"), stored.resolve("history.jsonl"));
+        var arguments = Files.readString(stored.resolve("run.json"));
+        Files.writeString(stored.resolve("run.json"), arguments.replaceFirst("\"release\": \"[^\"]*\"", field));
 
-        assertThat(out()).contains("Release 0.2 stored this run");
-        assertThat(Files.readString(store().resolve("latest/test.json")).replaceAll("\\s", ""))
-                .contains(
-                        "\"workers\":5,\"rate\":5.0",
-                        "[\"clog\",\"duplicate\",\"kill\",\"loss\",\"partition\","
-                                + "\"pause\",\"clock\",\"failed-sync\",\"slow-disk\"]");
+        assertThat(command("analyze FOLDER/old")).as(out()).isZero();
+        for (var repeat : List.of("replay", "shrink")) {
+            assertThat(command(repeat + " FOLDER/old")).isNotZero();
+            assertThat(err()).contains("Release " + release + " stored this run", "only in its own release");
+        }
     }
 
     @Test
-    @EveryCommit
-    void runOfRelease03IsReplayedWithTheSameHistory() throws IOException {
+    void scriptOfAnotherReleaseIsFollowedWithANotice() throws IOException {
         var stored = Files.createDirectories(folder().resolve("old"));
         Files.writeString(stored.resolve("run.json"), """
-                {"format": 2, "command": "simulate", "node-arguments": [],
-                 "flags": ["--workload", "echo", "--bin", "echo", "--nemesis", "all,kill,ambush,leader", "--seed", "7"]}""");
+                {"format": 4, "command": "simulate", "node-arguments": [],
+                 "flags": ["--workload", "echo", "--bin", "echo", "--seed", "7"]}""");
+        Files.writeString(stored.resolve("script.json"), """
+                {"nodes": ["n0"], "workers": 1, "time-limit": 1000000000, "rescales": false, "faults": [],
+                 "operations": [{"time": 0, "worker": 0, "f": "echo", "value": "from the script"}]}""");
 
         assertThat(command("replay FOLDER/old")).as(out()).isZero();
 
-        assertThat(store().resolve("latest/history.jsonl")).hasDigest("MD5", "768931ab79f0a419972a89a986073359");
+        assertThat(out()).contains("Release 0.5 stored this run", "those of its script");
+        assertThat(store().resolve("latest/history.jsonl")).content().contains("from the script");
     }
 
     @Test
@@ -204,7 +213,7 @@ class SimulatedWorldsTest extends CommandLineTest {
     private static RunPlan plan(long seed, String... arguments) {
         var flags = new TestFlags();
         new CommandLine(flags).parseArgs(arguments);
-        return flags.simulated("node", new UserNodeClassFlags(), seed, true, Edition.CURRENT)
+        return flags.simulated("node", new UserNodeClassFlags(), seed, true)
                 .plan();
     }
 }

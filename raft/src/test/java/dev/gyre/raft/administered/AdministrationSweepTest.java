@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.simulation.AdminFault;
 import dev.gyre.core.simulation.AdminPlan;
-import dev.gyre.core.simulation.ExtraFaultKind;
 import dev.gyre.testsupport.EveryCommit;
 import dev.gyre.testsupport.FaultMix;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.SortedMap;
@@ -74,8 +72,7 @@ class AdministrationSweepTest {
     void guaranteesHoldThroughPowerLossesAndFaultsAtTheLeader() {
         Seeds.of(2, 20)
                 .forEachInParallel(seed -> StoreSweep.simulation(seed)
-                        .extraFaults(EnumSet.allOf(ExtraFaultKind.class))
-                        .thorough()
+                        .nemesis("all", "flipped-bit", "power", "lost-writes", "leader")
                         .run(seed, StoreSweep::play));
     }
 

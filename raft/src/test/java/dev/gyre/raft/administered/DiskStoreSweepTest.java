@@ -3,8 +3,6 @@ package dev.gyre.raft.administered;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.simulation.AdminKind;
-import dev.gyre.core.simulation.ExtraFaultKind;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.administered.Store.Msg;
 import dev.gyre.testsupport.EveryCommit;
@@ -13,7 +11,6 @@ import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -37,8 +34,7 @@ class DiskStoreSweepTest {
                         return stores.getLast();
                     })
                     .nodes(FOUNDERS.get(Math.floorMod(seed, FOUNDERS.size())))
-                    .faults(EnumSet.allOf(FaultKind.class))
-                    .extraFaults(EnumSet.allOf(ExtraFaultKind.class))
+                    .nemesis("all", "flipped-bit")
                     .administration(AdminKind.ALL)
                     .run(seed, StoreSweep::play);
             stores.forEach(store -> restores.addAndGet(store.restoreCount));

@@ -2,7 +2,6 @@ package dev.gyre.raft.administered;
 
 import dev.gyre.core.Outcome;
 import dev.gyre.core.simulation.AdminKind;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.SimulatedClient;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
@@ -12,9 +11,7 @@ import dev.gyre.raft.replicated.Command;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 
 /** The simulation of a {@link Store} under a writing and reading client, with every fault and all administration. */
 final class StoreSweep {
@@ -37,8 +34,7 @@ final class StoreSweep {
     static Simulation<Msg, RaftEvent<Command<Msg>>> simulation(long seed) {
         return Simulation.of(Msg.class, Store::new)
                 .nodes(FOUNDERS.get(Math.floorMod(seed, FOUNDERS.size())))
-                .faults(EnumSet.allOf(FaultKind.class))
-                .extraFaults(Set.of()) // a sweep of their own adds them
+                .nemesis("all", "flipped-bit")
                 .administration(AdminKind.ALL)
                 .seeds(List.of(seed));
     }

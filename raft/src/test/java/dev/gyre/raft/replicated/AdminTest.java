@@ -3,6 +3,7 @@ package dev.gyre.raft.replicated;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
@@ -11,7 +12,6 @@ import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.core.json.JsonRecords;
 import dev.gyre.core.simulation.Fault;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.SimulatedClient;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -103,7 +102,7 @@ class AdminTest {
     private static Simulation<Msg, RaftEvent<Command<Msg>>> calm() {
         return Simulation.of(Msg.class, AdminTest::replica)
                 .nodes(3)
-                .faults(Set.of())
+                .faults(FaultPlan.NONE)
                 .chaos(Duration.ofMinutes(3));
     }
 
@@ -317,7 +316,7 @@ class AdminTest {
         var seeds = Seeds.of(1, 10);
         var backups = new AtomicInteger();
         // The simulator compares each restored snapshot with the state at its index, and loses some background work.
-        calm().faults(FaultKind.USUAL).chaos(Duration.ofSeconds(3)).sweep(seeds.first(), seeds.count(), run -> {
+        calm().nemesis("all").chaos(Duration.ofSeconds(3)).sweep(seeds.first(), seeds.count(), run -> {
             var client = run.client();
             var admin = run.client(Admin.class);
             var written = new AtomicInteger();
@@ -428,7 +427,7 @@ class AdminTest {
                                 Msg.class,
                                 Store.class,
                                 new Store(new TreeMap<>(Map.of("a", "x".repeat(1 << 20))))))
-                .faults(Set.of())
+                .faults(FaultPlan.NONE)
                 .earlySnapshots(false)
                 .compareReplicas(false)
                 .chaos(Duration.ofMinutes(1));
@@ -563,7 +562,7 @@ class AdminTest {
     void restoreIsAllOrNothingUnderFaults() {
         var seeds = Seeds.of(3, 30);
         var restores = new AtomicInteger();
-        calm().faults(FaultKind.USUAL).chaos(Duration.ofSeconds(10)).sweep(seeds.first(), seeds.count(), run -> {
+        calm().nemesis("all").chaos(Duration.ofSeconds(10)).sweep(seeds.first(), seeds.count(), run -> {
             var client = run.client();
             var admin = run.client(Admin.class);
             var acknowledged = new AtomicInteger();

@@ -3,7 +3,6 @@ package dev.gyre.raft.replicated;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.core.NodeContext;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.testsupport.EveryCommit;
@@ -14,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Snapshots of a state that copies itself, and changes while the copy is encoded. */
@@ -49,8 +47,7 @@ class CopiedStateTest {
                         Msg.class,
                         (NodeContext<Msg, RaftEvent<Command<Msg>>> node) -> new ReplicatedNode<>(
                                 node, Msg.class, Numbers.class, new Numbers(new ArrayList<>(), sharesItsList)))
-                .faults(FaultKind.USUAL)
-                .extraFaults(Set.of())
+                .nemesis("all")
                 .earlySnapshots(true)
                 .sweep(firstSeed, seeds, run -> {
                     var client = run.client();

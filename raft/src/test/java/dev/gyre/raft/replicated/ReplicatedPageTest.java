@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.testsupport.EveryCommit;
@@ -48,7 +47,7 @@ class ReplicatedPageTest {
     void eachAcknowledgedAdditionCountsOnceUnderAllUsualFaults() {
         var seeds = Seeds.of(2, 20);
         Simulation.of(Msg.class, ReplicatedPageTest::replica)
-                .faults(FaultKind.USUAL)
+                .nemesis("all")
                 .sweep(seeds.first(), seeds.count(), run -> {
                     var client = run.client();
                     var acknowledged = new AtomicLong();

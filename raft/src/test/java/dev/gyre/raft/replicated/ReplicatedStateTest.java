@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.simulation.Fault;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.RaftEvent;
@@ -87,7 +86,7 @@ class ReplicatedStateTest {
     @EveryCommit
     void orderAndAcknowledgedWritesSurvive(boolean hasNamedOrder) {
         Simulation.of(Msg.class, ReplicatedStateTest::replica)
-                .faults(FaultKind.USUAL)
+                .nemesis("all")
                 .earlySnapshots(true)
                 .sweep(SEEDS.first(), SEEDS.count(), run -> {
                     var client = run.client();

@@ -2,6 +2,7 @@ package dev.gyre.raft.replicated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.SimulatedNetwork;
@@ -14,7 +15,6 @@ import dev.gyre.raft.replicated.CopiedStateTest.Numbers;
 import dev.gyre.testsupport.EveryCommit;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -29,8 +29,7 @@ class StateHashTest {
                         (NodeContext<Msg, RaftEvent<Command<Msg>>> node) -> new ReplicatedNode<>(
                                 node, Msg.class, Numbers.class, new Numbers(new ArrayList<>(), false)))
                 .nodes(3)
-                .faults(Set.of())
-                .extraFaults(Set.of())
+                .faults(FaultPlan.NONE)
                 .chaos(Duration.ofSeconds(130))
                 .sweep(1, 1, run -> {
                     run.observe(new SimulatedNetwork.Observer() {

@@ -3,6 +3,7 @@ package dev.gyre.raft.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
 import dev.gyre.core.Network;
@@ -13,7 +14,6 @@ import dev.gyre.core.Request;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.core.simulation.Fault;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.raft.RaftEvent;
@@ -37,7 +37,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -192,7 +191,7 @@ class SessionsExamplesTest {
     @Sweep
     void retriedRequestsAreAppliedOnceUnderFaults() {
         var seeds = Seeds.of(1, 10);
-        counters().faults(FaultKind.USUAL).sweep(seeds.first(), seeds.count(), run -> {
+        counters().nemesis("all").sweep(seeds.first(), seeds.count(), run -> {
             var replies = new ArrayList<Msg>();
             retry(run, new Msg.Register(), reply -> addOnes(run, ((Msg.Registered) reply).session(), 50, replies));
             run.check(() -> assertThat(replies)
@@ -205,7 +204,7 @@ class SessionsExamplesTest {
 
     /** Opens a session, leaves it unused for twice its idle timeout, and checks the outcome of its first request. */
     private static void afterTwoIdleMinutes(Consumer<SimulationRun<Msg>> meanwhile, Consumer<Outcome<Msg>> check) {
-        counters().nodes(3).faults(Set.of()).chaos(TWO_MINUTES.plusSeconds(30)).run(1, run -> {
+        counters().nodes(3).faults(FaultPlan.NONE).chaos(TWO_MINUTES.plusSeconds(30)).run(1, run -> {
             var result = new Promise<Msg>();
             retry(run, new Msg.Register(), reply -> {
                 meanwhile.accept(run);

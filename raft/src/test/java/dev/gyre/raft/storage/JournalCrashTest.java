@@ -2,14 +2,12 @@ package dev.gyre.raft.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.testsupport.FaultMix;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -36,7 +34,7 @@ class JournalCrashTest {
     private static long run(long seed) {
         var models = models();
         simulation(models)
-                .faults(EnumSet.of(FaultKind.CRASH, FaultKind.SLOW_DISK, FaultKind.FAILED_SYNC, FaultKind.FULL_DISK))
+                .nemesis("kill", "slow-disk", "failed-sync", "full-disk")
                 .run(seed, run -> {});
         return models.stream().mapToLong(LogModel::vouched).sum();
     }

@@ -2,12 +2,10 @@ package dev.gyre.raft.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +23,7 @@ class RaftLogCrashTest {
                 .nodes(1)
                 .chaos(Duration.ofSeconds(10))
                 .settle(Duration.ofSeconds(2))
-                .faults(EnumSet.of(FaultKind.CRASH, FaultKind.SLOW_DISK, FaultKind.FAILED_SYNC, FaultKind.FULL_DISK))
+                .nemesis("kill", "slow-disk", "failed-sync", "full-disk")
                 .run(seed, run -> {});
         return model.vouched();
     }

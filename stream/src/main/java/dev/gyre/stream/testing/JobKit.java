@@ -36,8 +36,8 @@ import java.util.stream.Stream;
  * }</pre>
  *
  * <p>The kit first runs the job twice without faults: once as fast as possible, and once with its input spread over
- * several virtual seconds. It then runs it for each seed with the input spread out, under the
- * {@linkplain dev.gyre.core.simulation.FaultKind#USUAL usual faults} of the network, processes, clocks and disks. In
+ * several virtual seconds. It then runs it for each seed with the input spread out, under
+ * {@linkplain Simulation#nemesis all faults} of the network, processes, clocks and disks. In
  * each of these runs the job is also rescaled, and all nodes lose power at a random record.
  *
  * <p>Outputs are compared with {@code equals}, regardless of order. They differ if a sink repeats or loses records, if a
@@ -232,8 +232,8 @@ public final class JobKit<T> {
         return trial.get();
     }
 
-    /** Returns a simulation with the default settings. {@link #test} replaces its service. */
+    /** Returns a simulation of three nodes. {@link #test} replaces its service. */
     private static Simulation<JobMessage, Void> cluster() {
-        return Simulation.of(JobMessage.class, node -> (event, network) -> {});
+        return Simulation.<JobMessage, Void>of(JobMessage.class, node -> (event, network) -> {}).nodes(3);
     }
 }

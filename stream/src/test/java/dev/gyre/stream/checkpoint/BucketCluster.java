@@ -1,10 +1,10 @@
 package dev.gyre.stream.checkpoint;
 
+import java.util.List;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.simulation.Fault;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
@@ -15,7 +15,6 @@ import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.node.JobControl;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -43,7 +42,7 @@ final class BucketCluster {
     static BucketCluster run(
             Job job,
             long seed,
-            Set<FaultKind> faults,
+            List<String> faults,
             Duration chaos,
             Duration settle,
             Consumer<BucketCluster> script) {
@@ -54,8 +53,7 @@ final class BucketCluster {
         };
         var simulation = Simulation.of(Nothing.class, factory)
                 .latency(Latency.exponential(Duration.ofMillis(2)))
-                .faults(faults)
-                .extraFaults(Set.of()) // the seeds of the mutants were recorded without them
+                .nodes(3).nemesis(faults.toArray(String[]::new))
                 .chaos(chaos)
                 .settle(settle);
         CompletableFuture.runAsync(

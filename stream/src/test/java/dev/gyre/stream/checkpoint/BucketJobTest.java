@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -31,7 +30,7 @@ class BucketJobTest {
 
     /** Runs a cluster without faults, and returns it for its last status. Its seed gives it an id of its own. */
     private BucketCluster run(Job job, int seconds, Consumer<BucketCluster> script) {
-        return BucketCluster.run(job, ++lastSeed, Set.of(), Duration.ofSeconds(seconds), Duration.ZERO, script);
+        return BucketCluster.run(job, ++lastSeed, List.of(), Duration.ofSeconds(seconds), Duration.ZERO, script);
     }
 
     private BucketCluster runWithInput(int records) {

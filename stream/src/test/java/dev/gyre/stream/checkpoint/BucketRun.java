@@ -2,12 +2,10 @@ package dev.gyre.stream.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.StateStorage;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
@@ -49,7 +47,7 @@ public final class BucketRun {
         run.world.buckets.failAtRate(0);
         run.world.buckets.refuse(request -> false);
         long adopted = run.world.pointer(PREFIX).map(Pointer::snapshotId).orElse(0L);
-        BucketCluster.run(run.world.jobIn(PREFIX), seed, Set.of(), Duration.ofSeconds(1), SETTLE, run::finishing);
+        BucketCluster.run(run.world.jobIn(PREFIX), seed, List.of(), Duration.ofSeconds(1), SETTLE, run::finishing);
         run.world.assertExact();
         assertThat(run.world.parts(PREFIX))
                 .as("objects of earlier clusters")
@@ -58,7 +56,7 @@ public final class BucketRun {
 
     private void troubled(boolean isTakenOver) {
         var length = Duration.ofMillis(random.nextLong(500, CHAOS.toMillis()));
-        BucketCluster.run(world.jobIn(PREFIX), random.nextLong(), FaultKind.USUAL, length, Duration.ZERO, cluster -> {
+        BucketCluster.run(world.jobIn(PREFIX), random.nextLong(), List.of("all"), length, Duration.ZERO, cluster -> {
             disturb(cluster, length);
             if (isTakenOver) {
                 cluster.at(random.nextDouble(length.toMillis() / 1000.0), () -> troubled(false));
@@ -112,7 +110,7 @@ public final class BucketRun {
         // All locations know the provider, which a job without one would look for on the class path.
         var programs = List.<Job>of(world.jobIn("a"), world.jobIn("b"), world.jobIn("c"));
         var first = run.random.nextBoolean() ? world.job() : programs.getFirst();
-        BucketCluster.run(first, seed, FaultKind.USUAL, CHAOS, SETTLE, cluster -> {
+        BucketCluster.run(first, seed, List.of("all"), CHAOS, SETTLE, cluster -> {
             run.disturb(cluster, CHAOS);
             for (double at = run.random.nextDouble(2, 6); at < CHAOS_SECONDS; at += run.random.nextDouble(2, 6)) {
                 var next = programs.get(run.random.nextInt(programs.size()));

@@ -2,9 +2,9 @@ package dev.gyre.stream.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import dev.gyre.core.host.NetworkHost;
 import java.time.Duration;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -16,7 +16,7 @@ class BucketTrainingTest {
         world.feed(30);
         System.setProperty(NetworkHost.TRAINING_PROPERTY, "requests.jsonl");
         try {
-            BucketCluster.run(world.jobIn("a"), 1, Set.of(), Duration.ofSeconds(4), Duration.ZERO, cluster -> {});
+            BucketCluster.run(world.jobIn("a"), 1, List.of(), Duration.ofSeconds(4), Duration.ZERO, cluster -> {});
         } finally {
             System.clearProperty(NetworkHost.TRAINING_PROPERTY);
         }

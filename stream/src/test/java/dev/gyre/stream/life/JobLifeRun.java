@@ -1,9 +1,9 @@
 package dev.gyre.stream.life;
 
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.simulation.Fault;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.SimulatedClient;
 import dev.gyre.core.simulation.Simulation;
@@ -15,7 +15,6 @@ import dev.gyre.stream.control.Request;
 import dev.gyre.stream.node.JobMessage;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -365,7 +364,7 @@ final class JobLifeRun {
                 .allow(SimulationProblem.EXCEPTION_SURVIVED) // functions throw on purpose
                 .nodes(Life.MAX_NODES)
                 .latency(life.isLinked() ? Latency.uniform(latency) : Latency.constant(latency))
-                .faults(EnumSet.noneOf(FaultKind.class))
+                .faults(FaultPlan.NONE)
                 .chaos(LIMIT)
                 .settle(SOON)
                 .run(seed, run -> new JobLifeRun(life, abilities, world, deployments, processes, run).play());

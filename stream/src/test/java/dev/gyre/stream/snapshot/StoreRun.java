@@ -7,7 +7,6 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.SimulatedClient;
 import dev.gyre.core.simulation.Simulation;
@@ -22,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -102,8 +100,7 @@ final class StoreRun {
                 })
                 .nodes(3 + (int) (seed % 3))
                 .latency(Latency.exponential(Duration.ofMillis(1 + seed % 7)))
-                .faults(FaultKind.USUAL)
-                .extraFaults(Set.of()) // the seeds of the mutants were recorded without them
+                .nemesis("all")
                 .chaos(CHAOS)
                 .settle(SETTLE)
                 .run(seed, this::play);

@@ -3,7 +3,6 @@ package dev.gyre.stream.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.NodeContext;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
@@ -90,7 +89,7 @@ public final class EventTimeRun {
                 .repeatEvery(0)
                 .beforeEachRun(any -> current.set(new EventTimeRun(seed)));
         boolean hasFaults = !current.get().stopsWhenCaughtUp && seed % 2 == 0;
-        (hasFaults ? simulation.faults(FaultKind.USUAL) : simulation.faults(FaultPlan.NONE))
+        (hasFaults ? simulation.nemesis("all") : simulation.faults(FaultPlan.NONE))
                 .run(seed, run -> current.get().play(run));
     }
 

@@ -4,7 +4,6 @@ import static dev.gyre.stream.transport.TwoTransports.End.brief;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.exchange.Batch;
 import dev.gyre.stream.io.Sinks;
@@ -50,7 +49,7 @@ class LargeFramesTest extends TwoTransports {
 
     @Test
     void stateOfAnySizePassesAndCreditDoesNotWaitBehindIt() {
-        run(FaultKind.LOSS, run -> {
+        run("loss", run -> {
             begin(run, 0, 0, 1);
             begin(run, 0, 1, 1);
             var done = new Frame.HandOverDone(1, 1, 2, 0);
@@ -67,7 +66,7 @@ class LargeFramesTest extends TwoTransports {
 
     @Test
     void recordLargerThanTheWindowPassesAndHoldsBackTheNextUntilItIsConsumed() {
-        run(FaultKind.DUPLICATION, run -> {
+        run("duplicate", run -> {
             begin(run, 0, 0, 1);
             begin(run, 0, 1, 1);
             at(run, 1, 0, transport -> transport.send(1, records(1, LARGE, "a", LARGE + "b", "c")));
@@ -84,7 +83,7 @@ class LargeFramesTest extends TwoTransports {
 
     @Test
     void nothingFollowsWhatCannotBeWrittenInItsGeneration() {
-        run(FaultKind.SLOW_DISK, run -> {
+        run("slow-disk", run -> {
             begin(run, 0, 0, 1);
             begin(run, 0, 1, 1);
             at(run, 1, 0, transport -> {
@@ -106,7 +105,7 @@ class LargeFramesTest extends TwoTransports {
 
     @Test
     void nothingFollowsItEitherWhenItHadToWait() {
-        run(FaultKind.SLOW_DISK, run -> {
+        run("slow-disk", run -> {
             begin(run, 0, 0, 1);
             begin(run, 0, 1, 1);
             at(run, 1, 0, transport -> {
@@ -124,7 +123,7 @@ class LargeFramesTest extends TwoTransports {
     @Test
     @EveryCommit
     void piecesOfAGenerationThatIsOverComeToNothing() {
-        run(FaultKind.DUPLICATION, run -> {
+        run("duplicate", run -> {
             begin(run, 0, 0, 1);
             begin(run, 0, 1, 1);
             at(run, 1, 0, transport -> {

@@ -3,7 +3,6 @@ package dev.gyre.stream.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.simulation.Fault;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.stream.exchange.Batch;
 import dev.gyre.stream.exchange.Item;
@@ -42,7 +41,7 @@ class LinkTransportTest extends TwoTransports {
     }
 
     private void creditComesBack(Consumer<FrameTransport> sendTwenty) {
-        run(FaultKind.SLOW_DISK, run -> {
+        run("slow-disk", run -> {
             begin(run, 0, 0, 1);
             begin(run, 0, 1, 1);
             at(run, 1, 0, sendTwenty);
@@ -58,7 +57,7 @@ class LinkTransportTest extends TwoTransports {
 
     @Test
     void whatFollowsRecordsThatWaitDoesNotOvertakeThem() {
-        run(FaultKind.DUPLICATION, run -> {
+        run("duplicate", run -> {
             begin(run, 0, 0, 1);
             begin(run, 0, 1, 1);
             at(run, 1, 0, transport -> {
@@ -81,7 +80,7 @@ class LinkTransportTest extends TwoTransports {
 
     @Test
     void newGenerationGivesBackTheCreditOfWhatIsOver() {
-        run(FaultKind.SLOW_DISK, run -> {
+        run("slow-disk", run -> {
             begin(run, 0, 0, 1);
             begin(run, 0, 1, 1);
             at(run, 1, 0, transport -> sendBatch(transport, 1, 100, 120));
@@ -104,7 +103,7 @@ class LinkTransportTest extends TwoTransports {
 
     @Test
     void generationBeginsWithTheLivesThatAreKnown() {
-        run(FaultKind.SLOW_DISK, run -> {
+        run("slow-disk", run -> {
             secondLife(run);
             begin(run, 2, 0, 2);
             at(run, 2, 0, transport -> sendBatch(transport, 2, 0, WINDOW));
@@ -118,7 +117,7 @@ class LinkTransportTest extends TwoTransports {
 
     @Test
     void generationIsLostWhenAPeerIsAnotherOne() {
-        run(FaultKind.SLOW_DISK, run -> {
+        run("slow-disk", run -> {
             secondLife(run);
             begin(run, 2, 1, 1);
             run.whenSettled(() -> run.check(

@@ -5,7 +5,6 @@ import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Service;
 import dev.gyre.core.ServiceFactory;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
@@ -16,7 +15,6 @@ import dev.gyre.stream.node.JobNode;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -97,7 +95,7 @@ abstract class TwoTransports {
         });
     }
 
-    final void run(FaultKind fault, Consumer<SimulationRun<JobMessage>> scenario) {
+    final void run(String fault, Consumer<SimulationRun<JobMessage>> scenario) {
         ServiceFactory<JobMessage, JobNode.Signal> factory = node -> {
             var end = new End(node, mode);
             ends.put(node.nodeId(), end);
@@ -106,7 +104,7 @@ abstract class TwoTransports {
         Simulation.of(JobMessage.class, factory)
                 .nodes(2)
                 .latency(Latency.exponential(Duration.ofMillis(2)))
-                .faults(EnumSet.of(fault))
+                .nemesis(fault)
                 .chaos(Duration.ofSeconds(8))
                 .settle(Duration.ofSeconds(2))
                 .run(1, scenario::accept);

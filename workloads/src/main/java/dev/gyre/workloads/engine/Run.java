@@ -5,11 +5,9 @@ import dev.gyre.core.harness.RecoveryCheck;
 import dev.gyre.core.nemesis.FaultType;
 import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.nemesis.Nemesis;
-import dev.gyre.core.search.Edition;
 import dev.gyre.core.search.World;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Timeline;
-import dev.gyre.workloads.operator.Operator;
 import dev.gyre.workloads.operator.OperatorFaults;
 import dev.gyre.workloads.operator.Rescaler;
 import dev.gyre.workloads.spec.Generator;
@@ -246,13 +244,11 @@ public final class Run<I, O> {
     private void startFaults(OperationScheduler operations) {
         var kinds = plan.faults().faults().stream().map(this::forRun).toList();
         if (schedule.isPresent()) {
-            if (plan.conditions().edition().isSince(Edition.RELEASE_0_4)) {
-                nemesis.healInOrderOf(kinds);
-            }
+            nemesis.healInOrderOf(kinds);
             nemesis.follow(schedule.get().faults(), name -> forRun(OperatorFaults.named(name)));
             return;
         }
-        boolean mayStraggle = plan.conditions().edition() == Edition.CURRENT && !World.isEarly(plan.random());
+        boolean mayStraggle = !World.isEarly(plan.random());
         switch (plan.faults().guidance()) {
             case NONE -> nemesis.start(kinds, plan.random());
             case FAULTS -> nemesis.startGuided(kinds, plan.random(), mayStraggle, node -> {});
@@ -261,15 +257,13 @@ public final class Run<I, O> {
     }
 
     private FaultType forRun(FaultType type) {
-        var habits = new Operator.Habits(overlapsChanges, plan.conditions().edition() == Edition.CURRENT);
-        return OperatorFaults.forRun(type, cluster, habits, this::nemesisStep);
+        return OperatorFaults.forRun(type, cluster, overlapsChanges, this::nemesisStep);
     }
 
     /** Half of the seeds of a sweep overlap changes of membership, unless a single voter might lose its disk or stay down. */
     private static boolean drawOverlap(RunPlan plan) {
         var conditions = plan.conditions();
-        return conditions.edition() == Edition.CURRENT
-                && !conditions.isStandalone()
+        return !conditions.isStandalone()
                 && !conditions.healsOnlyMajority()
                 && Collections.disjoint(plan.faults().names(), List.of(OperatorFaults.WIPE, Faults.KILL_WIPE))
                 && plan.random().fork("overlapping changes").nextBoolean();

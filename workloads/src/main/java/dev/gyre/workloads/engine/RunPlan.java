@@ -3,7 +3,6 @@ package dev.gyre.workloads.engine;
 import dev.gyre.core.harness.RecoveryCheck;
 import dev.gyre.core.host.Application;
 import dev.gyre.core.nemesis.FaultType;
-import dev.gyre.core.search.Edition;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.RandomStreams;
 import dev.gyre.workloads.operator.Rescaler;
@@ -72,7 +71,6 @@ public record RunPlan(
      * @param recoveryLimit the time within which a node must serve again at the end of the run, or zero for no check
      * @param healsOnlyMajority whether a minority of the nodes stays faulty at the end of the run
      * @param encodesMessages whether the messages of simulated nodes pass through the real codec
-     * @param edition the rules of the simulation
      * @param isStandalone whether the run is judged alone, and not as one seed of a sweep. Its faults must then leave each
      *     kind of operation the time to succeed
      */
@@ -81,7 +79,6 @@ public record RunPlan(
             Duration recoveryLimit,
             boolean healsOnlyMajority,
             boolean encodesMessages,
-            Edition edition,
             boolean isStandalone) {
         /** The default limits, with nodes that are all healed and that pass their messages as objects. */
         public static final Conditions DEFAULT = new Conditions(
@@ -89,12 +86,11 @@ public record RunPlan(
                 Duration.ofSeconds(RecoveryCheck.DEFAULT_LIMIT_SECONDS),
                 false,
                 false,
-                Edition.CURRENT,
                 false);
 
         /** Returns these conditions for a run that is judged alone. */
         public Conditions standalone() {
-            return new Conditions(initLimit, recoveryLimit, healsOnlyMajority, encodesMessages, edition, true);
+            return new Conditions(initLimit, recoveryLimit, healsOnlyMajority, encodesMessages, true);
         }
     }
 

@@ -57,7 +57,7 @@ final class MembershipChanger {
 
     MembershipChanger(Operator operator) {
         this.operator = operator;
-        this.lanes = operator.habits().mayOverlap()
+        this.lanes = operator.mayOverlap()
                 ? List.of(new Lane(Change.ADD), new Lane(Change.REMOVE))
                 : List.of(new Lane(Change.values()));
     }
@@ -117,7 +117,7 @@ final class MembershipChanger {
             reply.ifPresentOrElse(
                     body -> answered(change, member, body),
                     () -> end(change, Ending.UNKNOWN, Optional.of("no reply from " + asked + " in time")));
-            if (reply.isEmpty() && change == Change.REMOVE && operator.habits().followsUp()) {
+            if (reply.isEmpty() && change == Change.REMOVE) {
                 operator.afterPendingRequests(asked, () -> {
                     absent.add(member);
                     wakeLanes();

@@ -23,30 +23,23 @@ public final class Operator {
     private final String fault;
     private final Timeline timeline;
     private final Target target;
-    private final Habits habits;
+    private final boolean mayOverlap;
     private final Consumer<Nemesis.Step> observer;
 
     /** A cluster that can be made faulty, and whose nodes can be asked. */
     public interface Target extends FaultTarget, Rescaler.Target {}
 
-    /**
-     * The way in which an operator changes the members.
-     *
-     * @param mayOverlap whether two changes may be in progress, which can leave a single voter
-     * @param followsUp whether a removal that has timed out is undone if it takes effect late
-     */
-    public record Habits(boolean mayOverlap, boolean followsUp) {}
-
-    Operator(String fault, Timeline timeline, Target target, Habits habits, Consumer<Nemesis.Step> observer) {
+    Operator(String fault, Timeline timeline, Target target, boolean mayOverlap, Consumer<Nemesis.Step> observer) {
         this.fault = fault;
         this.timeline = timeline;
         this.target = target;
-        this.habits = habits;
+        this.mayOverlap = mayOverlap;
         this.observer = observer;
     }
 
-    Habits habits() {
-        return habits;
+    /** Returns whether two changes of members may be in progress, which can leave a single voter. */
+    boolean mayOverlap() {
+        return mayOverlap;
     }
 
     Target target() {

@@ -43,9 +43,9 @@ public final class OperatorFaults {
 
     /** Returns the instance of a fault that one run injects and heals. */
     public static FaultType forRun(
-            FaultType type, Operator.Target target, Operator.Habits habits, Consumer<Nemesis.Step> observer) {
+            FaultType type, Operator.Target target, boolean mayOverlap, Consumer<Nemesis.Step> observer) {
         return type instanceof OperatorFault fault
-                ? fault.forRun(new Operator(type.name(), target.agenda().timeline(), target, habits, observer))
+                ? fault.forRun(new Operator(type.name(), target.agenda().timeline(), target, mayOverlap, observer))
                 : type;
     }
 }

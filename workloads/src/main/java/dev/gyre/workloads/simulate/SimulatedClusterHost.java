@@ -2,7 +2,6 @@ package dev.gyre.workloads.simulate;
 
 import dev.gyre.core.audit.UnexplainedFinding;
 import dev.gyre.core.nemesis.Faults;
-import dev.gyre.core.search.Edition;
 import dev.gyre.core.simulation.BrokenInvariant;
 import dev.gyre.core.simulation.Invariants;
 import dev.gyre.core.simulation.Letter;
@@ -101,12 +100,10 @@ final class SimulatedClusterHost implements ClusterHost {
         if (plan.faults().names().contains(Faults.KILL_PROCESS)) {
             node.keepCacheWhenStopped();
         }
-        if (plan.conditions().edition() == Edition.CURRENT && plan.faults().guidance() != RunPlan.Guidance.NONE) {
+        if (plan.faults().guidance() != RunPlan.Guidance.NONE) {
             node.drawMachine();
         }
-        if (plan.conditions().edition() != Edition.RELEASE_0_2) {
-            node.restartClockWithNode();
-        }
+        node.restartClockWithNode();
         return node;
     }
 

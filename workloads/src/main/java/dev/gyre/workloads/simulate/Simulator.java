@@ -1,11 +1,9 @@
 package dev.gyre.workloads.simulate;
 
 import dev.gyre.core.SimulationProblem;
-import dev.gyre.core.audit.FindingRules;
 import dev.gyre.core.audit.Observations;
 import dev.gyre.core.explain.Rerun;
 import dev.gyre.core.search.Coverage;
-import dev.gyre.core.search.Edition;
 import dev.gyre.core.simulation.ExitGuard;
 import dev.gyre.core.simulation.NodeOutput;
 import dev.gyre.core.simulation.ReplicaComparison;
@@ -27,7 +25,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
-import java.util.stream.Stream;
 
 /** Drives runs in virtual time, jumping from one scheduled action to the next. */
 public final class Simulator {
@@ -114,12 +111,7 @@ public final class Simulator {
             RunPlan plan, Controls controls, WorkloadSpec<I, O> workload, Program<?, ?> program, RunObserver observer) {
         program.beforeEachRun().accept(plan.random().seed());
         var timeline = new Timeline();
-        var allCodes = Stream.of(SimulationProblem.values()).map(SimulationProblem::id);
-        timeline.audit()
-                .follow(
-                        plan.conditions().edition() == Edition.CURRENT
-                                ? program.findingRules()
-                                : FindingRules.DEFAULT.allowing(allCodes.toList()));
+        timeline.audit().follow(program.findingRules());
         var transcript = controls.transcribes ? Optional.of(new Transcript(timeline)) : Optional.<Transcript>empty();
         Supplier<ReplicaComparison> replicas =
                 () -> transcript.map(ReplicaComparison::new).orElseGet(ReplicaComparison::new);

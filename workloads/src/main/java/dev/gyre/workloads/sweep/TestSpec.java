@@ -3,7 +3,6 @@ package dev.gyre.workloads.sweep;
 import dev.gyre.core.checker.elle.ConsistencyModel;
 import dev.gyre.core.host.Application;
 import dev.gyre.core.nemesis.Faults;
-import dev.gyre.core.search.Edition;
 import dev.gyre.core.search.FaultSelection;
 import dev.gyre.core.search.World;
 import dev.gyre.core.simulation.Latency;
@@ -99,10 +98,10 @@ public record TestSpec(String workload, Cluster cluster, Load load, Checks check
      *
      * @param varies whether the seed draws its world, instead of having Maelstrom's defaults and all named faults
      */
-    public Drawn simulated(long seed, boolean varies, Edition edition) {
-        var streams = edition == Edition.CURRENT ? new RandomStreams(seed).stable() : new RandomStreams(seed);
-        var world = varies && edition != Edition.RELEASE_0_2
-                ? World.draw(streams, load.timeLimit.map(limit -> limit.toNanos() / NANOS_PER_SECOND), edition)
+    public Drawn simulated(long seed, boolean varies) {
+        var streams = new RandomStreams(seed).stable();
+        var world = varies
+                ? World.draw(streams, load.timeLimit.map(limit -> limit.toNanos() / NANOS_PER_SECOND))
                 : World.FIXED;
         if (checks.availability.isPresent()) { // a share of successful operations can be promised only for a given load
             world = world.withFixedLoad();
@@ -110,24 +109,19 @@ public record TestSpec(String workload, Cluster cluster, Load load, Checks check
         boolean isOdd = seed % 2 != 0;
         var selection = cluster.faults.without(Rescaler.NAME);
         boolean hasFreeRhythm = varies && checks.availability.isEmpty() && cluster.nemesisInterval.isEmpty();
-        if (edition.isSince(Edition.RELEASE_0_4) && hasFreeRhythm && cluster.faults.mayBeGuided(isOdd)) {
-            world = edition == Edition.CURRENT ? world.orPaced(streams) : world.orGuided(streams);
+        if (hasFreeRhythm && cluster.faults.mayBeGuided(isOdd)) {
+            world = world.orPaced(streams);
         }
         var given = checks.conditions;
-        var conditions = edition == Edition.RELEASE_0_2
-                ? new RunPlan.Conditions(given.initLimit(), Duration.ZERO, false, false, edition, false)
-                : new RunPlan.Conditions(
+        var conditions = new RunPlan.Conditions(
                         given.initLimit(),
                         given.recoveryLimit(),
                         given.healsOnlyMajority() && isOdd,
                         world.encodesMessages(),
-                        edition,
                         false);
-        var chosen = new ArrayList<>(selection.draw(streams, world, isOdd || !varies, edition));
-        if (edition == Edition.CURRENT) {
-            chosen.addAll(selection.drawFurther(streams, world, List.of(Faults.BACKGROUND_WORK)));
-        }
-        return drawn(streams, world, faults(world, chosen, selection.allowed(edition)), conditions);
+        var chosen = new ArrayList<>(selection.draw(streams, world, isOdd || !varies));
+        chosen.addAll(selection.drawFurther(streams, world, List.of(Faults.BACKGROUND_WORK)));
+        return drawn(streams, world, faults(world, chosen, selection.allowed()), conditions);
     }
 
     /**
@@ -194,7 +188,6 @@ public record TestSpec(String workload, Cluster cluster, Load load, Checks check
         boolean isStrict = workload.startsWith("txn-") && checks.models.contains(ConsistencyModel.STRICT_SERIALIZABLE);
         boolean isCut = isStrict
                 && world.isGuided()
-                && conditions.edition() == Edition.CURRENT
                 && conditions.recoveryLimit().isPositive();
         return Math.min(checks.finalWait.toNanos(), isCut ? STRICT_FINAL_WAIT_NANOS : Long.MAX_VALUE);
     }

@@ -5,7 +5,6 @@ import dev.gyre.core.explain.ConsoleReport;
 import dev.gyre.core.explain.Reporting;
 import dev.gyre.core.harness.ShrinkBudget;
 import dev.gyre.core.search.ClusterSpec;
-import dev.gyre.core.search.Edition;
 import dev.gyre.core.search.PassReport;
 import dev.gyre.core.search.Subject;
 import dev.gyre.core.search.Sweep;
@@ -51,7 +50,7 @@ public final class WorkloadSubject implements Subject<Outcome> {
     }
 
     private ScriptRunner runner(long seed) {
-        var drawn = spec.simulated(seed, true, Edition.CURRENT);
+        var drawn = spec.simulated(seed, true);
         return new ScriptRunner(
                 drawn.plan(),
                 spec.workload(),

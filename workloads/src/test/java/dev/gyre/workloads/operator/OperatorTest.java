@@ -47,12 +47,12 @@ class OperatorTest {
     }
 
     private FaultType fault(String name) {
-        return fault(name, new Operator.Habits(false, false));
+        return fault(name, false);
     }
 
-    private FaultType fault(String name, Operator.Habits habits) {
+    private FaultType fault(String name, boolean mayOverlap) {
         return ((OperatorFault) OperatorFaults.named(name))
-                .forRun(new Operator(name, timeline, target, habits, step -> {}));
+                .forRun(new Operator(name, timeline, target, mayOverlap, step -> {}));
     }
 
     private void passTime() {
@@ -91,7 +91,7 @@ class OperatorTest {
 
     @Test
     void removalThatAPausedNodeCarriesOutLateIsUndone() throws Exception {
-        var fault = fault(OperatorFaults.MEMBERSHIP, new Operator.Habits(false, true));
+        var fault = fault(OperatorFaults.MEMBERSHIP, false);
         fault.inject(target, List.of("n0"));
         answer("n1: raft_remove_member n0", TIMEOUT);
         fault.heal(target, List.of("n0"));
@@ -107,7 +107,7 @@ class OperatorTest {
 
     @Test
     void overlappingRemovalDoesNotWaitForAnAdditionWhoseLateReplyMisleadsNobody() throws Exception {
-        var fault = fault(OperatorFaults.MEMBERSHIP, new Operator.Habits(true, false));
+        var fault = fault(OperatorFaults.MEMBERSHIP, true);
         fault.inject(target, List.of("n0"));
         answer("n1: raft_remove_member n0", "{'type':'raft_members_ok','voters':['n1','n2']}");
         passTime();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.gyre.core.ServiceFactory;
-import dev.gyre.core.simulation.ExtraFault;
 import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Latency;
@@ -112,7 +111,7 @@ public final class Schedule<M> {
 
     /** Keeps a node's syncs from completing in an interval. */
     public Schedule<M> stallDisk(int from, int to, String node) {
-        var fault = new ExtraFault.HungDisk(node, millis(to - from));
+        var fault = new Fault.HungDisk(node, millis(to - from));
         actions.add((run, history) -> run.after(millis(from), () -> run.inject(fault)));
         return this;
     }

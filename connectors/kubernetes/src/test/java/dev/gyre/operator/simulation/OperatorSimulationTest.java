@@ -2,6 +2,7 @@ package dev.gyre.operator.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
@@ -11,7 +12,6 @@ import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -46,8 +46,7 @@ class OperatorSimulationTest {
         Simulation.of(Pods.Signal.class, story.pods::boot)
                 .nodes(Pods.MAX)
                 .latency(Latency.exponential(Duration.ofMillis(2)))
-                .faults(Set.of())
-                .extraFaults(Set.of())
+                .faults(FaultPlan.NONE)
                 .chaos(Duration.ofHours(1))
                 .settle(Duration.ZERO)
                 .run(seed, story::begin);

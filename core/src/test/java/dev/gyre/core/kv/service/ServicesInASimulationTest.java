@@ -15,7 +15,6 @@ import dev.gyre.core.kv.KvClient;
 import dev.gyre.core.kv.KvMessage;
 import dev.gyre.core.kv.TsoClient;
 import dev.gyre.core.kv.TsoMessage;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.testsupport.EveryCommit;
@@ -110,7 +109,7 @@ final class ServicesInASimulationTest {
     private static Validity play(Simulation<Msg, Void> simulation, long seed) {
         var verdicts = new ArrayList<Validity>();
         simulation
-                .faults(FaultKind.WITHOUT_CRASHES)
+                .nemesis("without-crashes")
                 .chaos(Duration.ofSeconds(10))
                 .run(seed, run -> {
                     var recorder = new Recorder(run);
@@ -154,7 +153,7 @@ final class ServicesInASimulationTest {
         var simulation = Simulation.<Msg, Void>of(
                         Msg.class, node -> new RegisterNode(KvClient.linKv(node, Long.class), node))
                 .with("lin-tso", TsoMessage.class, LinTsoService::new)
-                .faults(FaultKind.WITHOUT_CRASHES);
+                .nemesis("without-crashes");
         simulation.verify(1, run -> {
             var client = run.client();
             var numbers = new TreeSet<Long>();

@@ -8,6 +8,7 @@ import static dev.gyre.core.simulation.Probed.silent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.function.Supplier;
 import dev.gyre.core.Event;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.SimulationHooks;
@@ -29,44 +30,34 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the faults that extend the basic ones, and what a thorough simulation varies. */
-class ExtraFaultsTest {
+/** Tests the faults that repair themselves, and what a simulation varies. */
+class TimedFaultsTest {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private static final Duration LONG = Duration.ofDays(1);
 
-    private static Set<ExtraFaultKind> generated(Simulation<Msg, String> simulation) {
+    @Test
+    void simulationHasAllFaultsByDefault() {
         var summaries = new ArrayList<SweepSummary>();
-        simulation.onSummary(summaries::add).sweep(1, 40, run -> {});
-        return Stream.of(ExtraFaultKind.values())
-                .filter(kind -> summaries.getFirst().injections(kind) > 0)
-                .collect(Collectors.toSet());
+        Supplier<Simulation<Msg, String>> idle = () -> Simulation.<Msg, String>of(Msg.class, node -> (event, network) -> {})
+                .onSummary(summaries::add);
+
+        idle.get().sweep(1, 40, run -> {});
+        idle.get().nemesis("all").sweep(1, 40, run -> {});
+
+        assertThat(summaries.getFirst()).hasToString(summaries.getLast().toString());
+        assertThat(List.of("power", "leader", "reorder", "narrow", "wall-clock", "hung-disk"))
+                .allMatch(fault -> summaries.getFirst().injectionsOf(fault) > 0);
+        assertThat(summaries.getFirst().injectionsOf("flipped-bit")).isZero();
     }
 
     @Test
-    void broadOrThoroughSetsOfFaultsBringTheirExtensionsAndNarrowOnesDoNot() {
-        var crashes = EnumSet.of(FaultKind.CRASH);
-
-        assertThat(generated(silent().faults(FaultKind.USUAL)))
-                .containsExactlyInAnyOrder(
-                        ExtraFaultKind.POWER_LOSS, ExtraFaultKind.WALL_CLOCK, ExtraFaultKind.RESTARTING_CLOCK);
-        assertThat(generated(silent().faults(FaultKind.USUAL).thorough())).hasSize(ExtraFaultKind.values().length - 1);
-        assertThat(generated(silent().faults(FaultKind.USUAL).extraFaults(Set.of())))
-                .isEmpty();
-        assertThat(generated(silent().faults(crashes))).isEmpty();
-        assertThat(generated(silent().nemesis("pause"))).doesNotContain(ExtraFaultKind.RESTARTING_CLOCK);
-        assertThat(generated(silent().faults(crashes).thorough())).containsExactly(ExtraFaultKind.POWER_LOSS);
-        assertThat(generated(silent().extraFaults(Set.of(ExtraFaultKind.HUNG_DISK))))
-                .containsExactly(ExtraFaultKind.HUNG_DISK);
-    }
-
-    @Test
-    void shrinkingRemovesTheExtraFaultsThatDoNotMatter() {
+    void shrinkingRemovesTheFaultsThatDoNotMatter() {
         var simulation = cluster(
                 node -> message -> assertThat(node.wallClockNanos()).isGreaterThan(SkewedClock.START_OF_RUN_NANOS));
 
         assertThatThrownBy(() -> simulation
-                        .faults(FaultKind.USUAL)
+                        .nemesis("all")
                         .test(run -> run.every(SECOND, () -> ping(run, "n0", SECOND))))
                 .hasMessageContainingAll("1 fault step and 1 client action", "wall-clock");
     }
@@ -80,13 +71,13 @@ class ExtraFaultsTest {
             return message -> {};
         });
 
-        simulation.faults(FaultKind.WITHOUT_CRASHES).thorough().repeatEvery(0).sweep(1, 40, run -> {});
+        simulation.nodes(3).nemesis("without-crashes").repeatEvery(0).sweep(1, 40, run -> {});
 
         assertThat(starts).hasValue(3 * 40);
     }
 
     /** Returns the nodes that answer a second after {@code fault}, and requires all to answer three seconds later. */
-    private static List<String> answeringDuring(ExtraFault fault, Simulation<Msg, String> simulation) {
+    private static List<String> answeringDuring(Fault fault, Simulation<Msg, String> simulation) {
         var answered = new ArrayList<String>();
         simulation.faults(FaultPlan.NONE).run(1, run -> {
             run.after(SECOND, () -> run.inject(fault));
@@ -102,7 +93,7 @@ class ExtraFaultsTest {
 
     @Test
     void faultAimsAtTheDeclaredLeaderOrElseAtTheBusiestNode() {
-        var pause = new ExtraFault.AtLeader(Outage.PAUSED_AND_ISOLATED, Duration.ofSeconds(2));
+        var pause = new Fault.AtLeader(Outage.PAUSED_AND_ISOLATED, Duration.ofSeconds(2));
         Function<Boolean, Simulation<Msg, String>> simulation =
                 declares -> Simulation.<Msg, String>of(Msg.class, node -> {
                     SimulationHooks.of(node)
@@ -144,7 +135,7 @@ class ExtraFaultsTest {
     void reorderingLetsMessagesOvertakeAndLosesNone() {
         var inOrder = IntStream.range(0, 20).<Object>mapToObj(i -> i).toList();
 
-        assertThat(List.copyOf(arrivals(run -> run.inject(new ExtraFault.Reordering(0.5, SECOND, LONG)), 20)
+        assertThat(List.copyOf(arrivals(run -> run.inject(new Fault.Reordering(0.5, SECOND, LONG)), 20)
                         .keySet()))
                 .containsExactlyInAnyOrderElementsOf(inOrder)
                 .isNotEqualTo(inOrder);
@@ -153,7 +144,7 @@ class ExtraFaultsTest {
     @Test
     void narrowLinkQueuesMessagesUntilItIsWidened() {
         int bytes = 64 + "{\"type\":\"untyped\",\"values\":[0]}".length();
-        var narrow = new ExtraFault.NarrowLink("n0", "n1", bytes, Duration.ofMillis(3_500));
+        var narrow = new Fault.NarrowLink("n0", "n1", bytes, Duration.ofMillis(3_500));
 
         assertThat(arrivals(run -> run.inject(narrow), 4).values()).containsExactly(2_000L, 3_000L, 3_500L, 3_500L);
     }
@@ -183,7 +174,7 @@ class ExtraFaultsTest {
                 (node.wallClockNanos() - SkewedClock.START_OF_RUN_NANOS - node.nowNanos()) / NANOS_PER_MILLI));
 
         simulation.run(1, run -> {
-            run.inject(new ExtraFault.WallClock("n0", SECOND.negated(), LONG));
+            run.inject(new Fault.WallClock("n0", SECOND.negated(), LONG));
             run.after(SECOND, () -> ping(run, "n0", SECOND));
             run.whenSettled(() -> ping(run, "n0", SECOND));
         });
@@ -207,8 +198,8 @@ class ExtraFaultsTest {
                 })
                 .faults(FaultPlan.NONE)
                 .sweep(1, 5, run -> {
-                    run.inject(new ExtraFault.RestartingClocks());
-                    run.after(SECOND, () -> run.inject(new ExtraFault.PowerLoss(Duration.ZERO, SECOND)));
+                    run.inject(new Fault.RestartingClocks());
+                    run.after(SECOND, () -> run.inject(new Fault.PowerLoss(Duration.ZERO, SECOND)));
                 });
 
         assertThat(starts).hasSizeGreaterThan(2).noneMatch(nanos -> nanos > 0 && nanos <= 2 * SECOND.toNanos());
@@ -222,7 +213,7 @@ class ExtraFaultsTest {
                 message -> node.storage().sync().whenDone(outcome -> synced.add(node.nowNanos() / SECOND.toNanos())));
 
         simulation.run(1, run -> {
-            run.inject(new ExtraFault.HungDisk("n0", Duration.ofSeconds(7)));
+            run.inject(new Fault.HungDisk("n0", Duration.ofSeconds(7)));
             run.after(SECOND, () -> ping(run, "n0", SECOND));
         });
 
@@ -239,7 +230,7 @@ class ExtraFaultsTest {
         for (long seed = 1; seed <= 20; seed++) {
             fired.clear();
             simulation.run(seed, run -> {
-                run.after(SECOND, () -> run.inject(new ExtraFault.FaultPoints(1, LONG)));
+                run.after(SECOND, () -> run.inject(new Fault.FaultPoints(1, LONG)));
                 ping(run, "n0", SECOND);
                 run.after(SECOND.multipliedBy(2), () -> ping(run, "n0", SECOND));
                 run.whenSettled(() -> ping(run, "n0", SECOND));
@@ -264,7 +255,7 @@ class ExtraFaultsTest {
     }
 
     @Test
-    void onlyAThoroughSimulationEncodesMessagesAndVariesTheLatency() {
+    void seedsEncodeMessagesAndVaryTheLatencyUnlessThereIsAPlan() {
         var types = new HashSet<Class<?>>();
         var latencies = new TreeSet<Long>();
         var simulation = cluster(node -> message -> {
@@ -277,10 +268,11 @@ class ExtraFaultsTest {
         });
 
         simulation.allow(SimulationProblem.NEVER_SERVED).sweep(1, 30, run -> ping(run, "n0", SECOND));
-        assertThat(types).containsExactly(Long.class);
+        assertThat(types).containsExactlyInAnyOrder(Long.class, Integer.class);
         assertThat(latencies).doesNotContain(0L);
 
-        simulation.thorough().sweep(1, 30, run -> ping(run, "n0", SECOND));
+        types.clear();
+        simulation.nemesis().sweep(1, 30, run -> ping(run, "n0", SECOND));
         assertThat(types).containsExactlyInAnyOrder(Long.class, Integer.class);
         assertThat(latencies).contains(0L);
     }
