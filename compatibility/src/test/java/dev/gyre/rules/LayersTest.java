@@ -50,6 +50,7 @@ class LayersTest {
             "dev.gyre.core.simulation.ScenarioWorld",
             "dev.gyre.core.simulation.SimulatedRole",
             "dev.gyre.core.simulation.SimulatedClient",
+            "dev.gyre.core.simulation.SimulatedHistory",
             "dev.gyre.core.simulation.Roles",
             "dev.gyre.core.simulation.ScriptedFaults",
             "dev.gyre.core.simulation.SweepSummary",

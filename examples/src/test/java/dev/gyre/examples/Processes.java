@@ -1,5 +1,6 @@
 package dev.gyre.examples;
 
+import dev.gyre.core.simulation.SimulatedHistory;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
@@ -8,7 +9,6 @@ import dev.gyre.core.simulation.SimulatedClient;
 import dev.gyre.core.simulation.SimulationRun;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 
@@ -29,8 +29,7 @@ public final class Processes<M, I, O> {
     private final SimulationRun<M> run;
     private final Function<I, M> request;
     private final Function<M, O> answer;
-    private final List<Operation<I, O>> history = new ArrayList<>();
-    private int operations;
+    private final SimulatedHistory<I, O> history;
     private int lastProcess;
 
     /** What an operation is on the wire, and what a reply means. */
@@ -38,6 +37,7 @@ public final class Processes<M, I, O> {
         this.run = run;
         this.request = request;
         this.answer = answer;
+        this.history = run.history();
     }
 
     /** One client. */
@@ -64,12 +64,9 @@ public final class Processes<M, I, O> {
 
         /** Does an operation. */
         public Promise<O> call(I input) {
-            int index = operations++;
-            int asked = process;
-            long began = run.nowNanos();
             var promise = client.call(node, request.apply(input), TIMEOUT).map(answer);
+            history.record(process, input, promise);
             return promise.then(outcome -> {
-                history.add(new Operation<>(index, asked, input, began, outcome, run.nowNanos()));
                 if (outcome instanceof Outcome.Unknown) {
                     process = lastProcess++;
                 }
@@ -109,12 +106,11 @@ public final class Processes<M, I, O> {
 
     /** What was done, in the order in which it was begun. */
     public List<Operation<I, O>> history() {
-        history.sort(Comparator.comparingInt(Operation::index));
-        return history;
+        return history.operations();
     }
 
     /** How many operations were served. */
     public long served() {
-        return history.stream().filter(Operation::isOk).count();
+        return history().stream().filter(Operation::isOk).count();
     }
 }

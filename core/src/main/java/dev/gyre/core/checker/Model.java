@@ -1,5 +1,7 @@
 package dev.gyre.core.checker;
 
+import java.util.function.Predicate;
+import java.util.function.BiFunction;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.types.ValueWeight;
@@ -10,7 +12,8 @@ import java.util.Optional;
  * one at a time. {@link Linearizability} checks a concurrent history against a model.
  *
  * <p>Gyre provides {@link RegisterModel}, {@link MutexModel}, {@link QueueModel}, {@link SetModel} and
- * {@link LogModel}. Your own model needs only {@link #initial} and {@link #step}. It must be deterministic and free of
+ * {@link LogModel}. Your own model needs only {@link #initial} and {@link #step}, or a call of {@link #of}.
+ * It must be deterministic and free of
  * side effects, because the search calls it many times and in many orders.
  *
  * <pre>{@code
@@ -35,6 +38,41 @@ import java.util.Optional;
  * @param <O> the type of the results
  */
 public interface Model<S, I, O> {
+    /**
+     * Returns the model of an object whose state and input determine the result of an operation.
+     *
+     * <pre>{@code
+     * static final Model<Long, Request, Long> COUNTER = Model.of(
+     *         0L, (sum, request) -> sum + request.delta(), (sum, request) -> sum + request.delta(), Request::isRead);
+     * }</pre>
+     *
+     * @param initial the state before the first operation
+     * @param next returns the state after an operation, given the state before it
+     * @param result returns the result of an operation, given the state before it. Results are compared with {@code equals}
+     * @param readOnly tests whether an input {@linkplain #isReadOnly leaves every state unchanged}
+     * @since 0.6.0
+     */
+    static <S, I, O> Model<S, I, O> of(
+            S initial, BiFunction<S, I, S> next, BiFunction<S, I, O> result, Predicate<I> readOnly) {
+        return new Model<>() {
+            @Override
+            public S initial() {
+                return initial;
+            }
+
+            @Override
+            public Optional<S> step(S state, I input, Outcome<O> outcome) {
+                boolean isWrong = outcome instanceof Outcome.Ok<O> ok && !result.apply(state, input).equals(ok.value());
+                return isWrong ? Optional.empty() : Optional.of(next.apply(state, input));
+            }
+
+            @Override
+            public boolean isReadOnly(I input) {
+                return readOnly.test(input);
+            }
+        };
+    }
+
     /** Returns the state before the first operation. */
     S initial();
 

@@ -49,8 +49,15 @@ record Attempt(long seed, Optional<String> command, ScenarioScript script, RunLo
         return log.coverage().map(Coverage::reached).orElse(List.of());
     }
 
+    Optional<HistoryViolation> violation() {
+        return failure.filter(HistoryViolation.class::isInstance).map(HistoryViolation.class::cast);
+    }
+
     /** Identifies the failure by its exception class and the line of the check that raised it. */
     Optional<String> signature() {
+        if (failure.orElse(null) instanceof HistoryViolation violation && violation.getCause() == null) {
+            return Optional.of("history " + violation.kind());
+        }
         if (failure.orElse(null) instanceof BrokenInvariant broken) {
             return Optional.of("invariant " + broken.invariant());
         }

@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.explain.Blame;
 import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.audit.Observations;
 import dev.gyre.core.explain.Replayable;
@@ -194,6 +195,11 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
         @Override
         public String verdict() {
             return attempt.failure().map(Throwable::getMessage).orElse("");
+        }
+
+        @Override
+        public List<Blame> blamed() {
+            return attempt.violation().map(HistoryViolation::blamed).orElse(List.of());
         }
 
         @Override

@@ -186,6 +186,17 @@ public final class SimulationRun<M> {
     }
 
     /**
+     * Creates an empty history, in which the scenario records the operations of its clients for a checker.
+     *
+     * @param <I> the type of the inputs
+     * @param <O> the type of the results
+     * @since 0.6.0
+     */
+    public <I, O> SimulatedHistory<I, O> history() {
+        return new SimulatedHistory<>(this);
+    }
+
+    /**
      * Returns the service of a running node, a service that it embeds, or a machine that it hosts, so that a check can read
      * it. The caller must not change it, or keep it beyond a restart of the node.
      *

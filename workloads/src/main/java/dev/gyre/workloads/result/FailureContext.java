@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -39,13 +38,6 @@ final class FailureContext {
 
     private FailureContext() {}
 
-    /** Returns the indexes of the operations that a verdict names. */
-    static SortedSet<Integer> namedOperations(String verdict) {
-        var named = new TreeSet<Integer>();
-        References.TO_OPERATION.matcher(verdict).results().forEach(match -> named.add(Integer.valueOf(match.group(1))));
-        return named;
-    }
-
     /** Adds its node to each process that a verdict names. Checkers know only the processes. */
     static String withNodes(RunResult<?, ?> run, String verdict) {
         return References.TO_PROCESS
@@ -60,7 +52,7 @@ final class FailureContext {
      * it names none or the run had no faults.
      */
     static List<String> faults(RunResult<?, ?> run, String verdict) {
-        var named = namedOperations(verdict);
+        var named = References.operationsIn(verdict);
         var operations = run.history().stream()
                 .filter(operation -> named.contains(operation.index()))
                 .toList();

@@ -1,5 +1,6 @@
 package dev.gyre.workloads.result;
 
+import dev.gyre.core.checker.internal.References;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.history.Operation;
@@ -95,7 +96,7 @@ public record Story(List<Step> steps, int omittedAtEnd, long failedNanos) {
                     .map(Operation::index)
                     .toList());
         }
-        var named = FailureContext.namedOperations(verdict);
+        var named = References.operationsIn(verdict);
         run.history().stream()
                 .filter(operation ->
                         verdict.equals(Findings.neverServed(run.workload().function(operation.input()))))

@@ -35,7 +35,7 @@ final class VerdictTable {
             WorkloadSpec<I, O> workload,
             List<Operation<I, O>> history,
             IntFunction<Optional<String>> nodes) {
-        var named = FailureContext.namedOperations(check.sentence());
+        var named = References.operationsIn(check.sentence());
         var rows = history.stream()
                 .filter(operation -> named.contains(operation.index()))
                 .map(operation -> row(workload, operation, nodes))

@@ -1,6 +1,5 @@
 package dev.gyre.workloads.shrink;
 
-import dev.gyre.core.Outcome;
 import dev.gyre.core.explain.Blame;
 import dev.gyre.core.explain.Replayable;
 import dev.gyre.core.explain.Rerun;
@@ -62,18 +61,7 @@ public record FailedRun(ScriptRunner runner, Optional<Script> script, RunResult<
         var named = run.history().stream()
                 .filter(operation -> run.failure().isEmpty() && indexes.contains(operation.index()))
                 .toList();
-        // A concurrent operation that times out much later is not where the run went wrong.
-        long failedNanos = named.stream()
-                .filter(operation -> !(operation.outcome() instanceof Outcome.Unknown))
-                .mapToLong(operation -> operation.completedNanos())
-                .max()
-                .orElse(Long.MAX_VALUE);
-        return named.stream()
-                .map(operation -> new Blame(
-                        run.nodeOf(operation.process()).orElse(""),
-                        operation.invokedNanos(),
-                        Math.min(failedNanos, operation.completedNanos())))
-                .toList();
+        return Blame.of(named, operation -> run.nodeOf(operation.process()).orElse(""));
     }
 
     /** Returns the sentences to show above the steps of a run, which replace a checker's context. */

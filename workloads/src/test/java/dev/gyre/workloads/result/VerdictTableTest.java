@@ -2,6 +2,7 @@ package dev.gyre.workloads.result;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.checker.internal.References;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.IntNode;
 import dev.gyre.core.ErrorCode;
@@ -56,7 +57,7 @@ class VerdictTableTest {
 
     @Test
     void operationThatBeginsASentenceIsNamedToo() {
-        assertThat(FailureContext.namedOperations("Operation 4 polled what operation 3 sent"))
+        assertThat(References.operationsIn("Operation 4 polled what operation 3 sent"))
                 .containsExactly(3, 4);
     }
 

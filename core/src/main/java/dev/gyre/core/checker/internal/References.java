@@ -1,5 +1,7 @@
 package dev.gyre.core.checker.internal;
 
+import java.util.TreeSet;
+import java.util.SortedSet;
 import java.util.regex.Pattern;
 
 /** The notation with which explanations refer to operations and processes. Checkers write it, and reports read it. */
@@ -30,6 +32,13 @@ public final class References {
     public static final Pattern TO_PROCESS = numbered(Pattern.quote(PROCESS));
 
     private References() {}
+
+    /** Returns the indexes of the operations that a text names, in a new set. */
+    public static SortedSet<Integer> operationsIn(String text) {
+        var named = new TreeSet<Integer>();
+        TO_OPERATION.matcher(text).results().forEach(match -> named.add(Integer.valueOf(match.group(1))));
+        return named;
+    }
 
     private static Pattern numbered(String prefixes) {
         return Pattern.compile("\\b(?:" + prefixes + ")(\\d{1,9})\\b");

@@ -2,6 +2,7 @@ package dev.gyre.core.kv.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.function.BiConsumer;
 import dev.gyre.core.Event;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
@@ -10,18 +11,14 @@ import dev.gyre.core.Service;
 import dev.gyre.core.checker.Linearizability;
 import dev.gyre.core.checker.RegisterModel;
 import dev.gyre.core.checker.Validity;
-import dev.gyre.core.history.Operation;
 import dev.gyre.core.kv.KvClient;
 import dev.gyre.core.kv.KvMessage;
 import dev.gyre.core.kv.TsoClient;
 import dev.gyre.core.kv.TsoMessage;
 import dev.gyre.core.simulation.Simulation;
-import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.testsupport.EveryCommit;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -75,32 +72,6 @@ final class ServicesInASimulationTest {
         }
     }
 
-    /** Records the concurrent puts and gets of all clients as a history for the checker. */
-    private static final class Recorder {
-        private final List<Operation<RegisterModel.Input<Long>, RegisterModel.Output<Long>>> history =
-                new ArrayList<>();
-        private final SimulationRun<Msg> run;
-        private int count;
-
-        Recorder(SimulationRun<Msg> run) {
-            this.run = run;
-        }
-
-        void invoke(int process, Msg request, RegisterModel.Input<Long> input) {
-            int index = count++;
-            long began = run.nowNanos();
-            run.client().call(run.anyNode(), request, SECOND).whenDone(outcome -> {
-                var answer = outcome.map(ServicesInASimulationTest::answer);
-                history.add(new Operation<>(index, process, input, began, answer, run.nowNanos()));
-            });
-        }
-
-        Validity verdict() {
-            history.sort(Comparator.comparingInt(Operation::index));
-            return Linearizability.check(new RegisterModel<>(), history).validity();
-        }
-    }
-
     private static RegisterModel.Output<Long> answer(Msg reply) {
         return reply instanceof Msg.GetOk(long number) ? new RegisterModel.Value<>(number) : new RegisterModel.Done<>();
     }
@@ -112,17 +83,18 @@ final class ServicesInASimulationTest {
                 .nemesis("without-crashes")
                 .chaos(Duration.ofSeconds(10))
                 .run(seed, run -> {
-                    var recorder = new Recorder(run);
-                    recorder.invoke(0, new Msg.Put(0), new RegisterModel.Write<>(0L));
+                    var history = run.<RegisterModel.Input<Long>, RegisterModel.Output<Long>>history();
+                    BiConsumer<Msg, RegisterModel.Input<Long>> invoke = (request, input) -> history.record(
+                            input, run.client().call(run.anyNode(), request, SECOND).map(ServicesInASimulationTest::answer));
+                    invoke.accept(new Msg.Put(0), new RegisterModel.Write<>(0L));
                     run.every(Duration.ofMillis(50), () -> {
                         long number = run.nowNanos();
                         boolean isPut = run.random().nextBoolean();
-                        recorder.invoke(
-                                (int) number,
+                        invoke.accept(
                                 isPut ? new Msg.Put(number) : new Msg.Get(),
                                 isPut ? new RegisterModel.Write<>(number) : new RegisterModel.Read<>());
                     });
-                    run.check(() -> verdicts.add(recorder.verdict()));
+                    run.check(() -> verdicts.add(Linearizability.check(new RegisterModel<>(), history.operations()).validity()));
                 });
         return verdicts.getFirst();
     }
