@@ -23,6 +23,10 @@ final class AdminSwarm {
 
     private final List<String> founders;
     private final RandomGenerator random;
+
+    /** The voters that are never removed. */
+    private final List<String> kept;
+
     private final int maxVoters;
 
     /** The expected voters, the longest-serving one first. */
@@ -34,12 +38,13 @@ final class AdminSwarm {
     private final List<AdminPlan.Step> steps = new ArrayList<>();
     private long atNanos;
 
-    private AdminSwarm(List<String> founders, RandomGenerator random) {
+    private AdminSwarm(String role, List<String> founders, boolean isCalled, RandomGenerator random) {
+        this.kept = founders.subList(0, isCalled ? 1 : 0);
         this.founders = founders;
         this.random = random;
         this.maxVoters = maxVoters(founders);
         this.voters = new ArrayList<>(founders);
-        this.freeNames = new ArrayDeque<>(spareNames(founders));
+        this.freeNames = new ArrayDeque<>(spareNames(role, founders));
     }
 
     private static int maxVoters(List<String> founders) {
@@ -49,15 +54,18 @@ final class AdminSwarm {
     /**
      * Returns the names that a drawn plan may give to new nodes: enough to replace a member of a full-grown cluster.
      */
-    static List<String> spareNames(List<String> founders) {
+    static List<String> spareNames(String role, List<String> founders) {
         return IntStream.rangeClosed(founders.size(), maxVoters(founders))
-                .mapToObj(number -> "n" + number)
+                .mapToObj(number -> role + number)
                 .toList();
     }
 
-    /** Draws a plan in which each allowed kind takes part with a probability of two thirds. */
-    static AdminPlan draw(Set<AdminKind> allowed, List<String> founders, Duration chaos, RandomStreams streams) {
-        var random = streams.fork("swarm administration");
+    /**
+     * Draws a plan in which each allowed kind takes part with a probability of two thirds.
+     *
+     * @param isCalled whether other roles may call this one. They know only its founders, so the first of those stays a member
+     */
+    static AdminPlan draw(Set<AdminKind> allowed, String role, List<String> founders, boolean isCalled, Duration chaos, RandomGenerator random) {
         var kinds = new ArrayList<AdminKind>();
         for (var kind : AdminKind.values()) {
             boolean isNeeded = kind == AdminKind.GROW && founders.size() == 1;
@@ -65,7 +73,7 @@ final class AdminSwarm {
                 kinds.add(kind);
             }
         }
-        return new AdminSwarm(founders, random).draw(kinds, chaos.toNanos());
+        return new AdminSwarm(role, founders, isCalled, random).draw(kinds, chaos.toNanos());
     }
 
     private AdminPlan draw(List<AdminKind> kinds, long chaosNanos) {
@@ -91,7 +99,7 @@ final class AdminSwarm {
     private boolean isPossible(AdminKind kind) {
         return switch (kind) {
             case GROW -> voters.size() < maxVoters;
-            case REPLACE -> true;
+            case REPLACE -> !removable().isEmpty();
             case SHRINK, REJOIN, WIPE -> voters.size() > 1;
             case WIPE_IN_OUTAGE -> voters.size() > 2;
             // With an even number of voters, a removal also lowers the quorum.
@@ -107,9 +115,9 @@ final class AdminSwarm {
                     add(freeNames.remove());
                 }
             }
-            case SHRINK -> freeNames.add(remove(any(voters)));
-            case REPLACE -> replace(any(voters));
-            case REJOIN -> add(remove(any(voters)));
+            case SHRINK -> freeNames.add(remove(any(removable())));
+            case REPLACE -> replace(any(removable()));
+            case REJOIN -> add(remove(any(removable())));
             case WIPE -> step(new AdminFault.Wipe(any(voters)));
             case WIPE_IN_OUTAGE -> {
                 var victims = victims();
@@ -117,9 +125,16 @@ final class AdminSwarm {
             }
             case MISTAKEN_REMOVAL -> {
                 var victims = victims();
+                if (kept.contains(victims.getFirst())) {
+                    Collections.swap(victims, 0, 1);
+                }
                 step(new AdminFault.MistakenRemoval(victims.getFirst(), victims.subList(1, victims.size())));
             }
         }
+    }
+
+    private List<String> removable() {
+        return voters.stream().filter(voter -> !kept.contains(voter)).toList();
     }
 
     private void replace(String old) {

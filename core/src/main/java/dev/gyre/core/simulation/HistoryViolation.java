@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import java.util.function.UnaryOperator;
 import dev.gyre.core.explain.Blame;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -10,11 +11,13 @@ final class HistoryViolation extends AssertionError {
 
     private final String kind;
     private final transient List<Blame> blamed;
+    private final transient List<UnaryOperator<ScenarioScript>> guesses;
 
-    HistoryViolation(String verdict, String kind, List<Blame> blamed, @Nullable Throwable cause) {
+    HistoryViolation(String verdict, String kind, List<Blame> blamed, List<UnaryOperator<ScenarioScript>> guesses, @Nullable Throwable cause) {
         super(verdict, cause);
         this.kind = kind;
         this.blamed = blamed;
+        this.guesses = guesses;
     }
 
     /** Returns a text that is equal for the same anomaly of the same check. */
@@ -25,5 +28,10 @@ final class HistoryViolation extends AssertionError {
     /** Returns the operations that the verdict names. */
     List<Blame> blamed() {
         return blamed;
+    }
+
+    /** Returns the changes of the script that are likely to keep this failure. */
+    List<UnaryOperator<ScenarioScript>> guesses() {
+        return guesses;
     }
 }

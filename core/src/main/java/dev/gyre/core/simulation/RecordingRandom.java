@@ -22,13 +22,14 @@ final class RecordingRandom implements RandomGenerator {
      * One execution of a {@link SimulationRun#every} action.
      *
      * @param number its position among all executions that became due
+     * @param atNanos the time of the script at which it became due
      * @param position the number of values that the scenario had drawn before it
      * @param drawn the random values that it drew
      */
-    record Action(int number, long position, List<Long> drawn) {
+    record Action(int number, long atNanos, long position, List<Long> drawn) {
         /** Creates an execution that has not run before. */
-        Action(int number) {
-            this(number, 0, List.of());
+        Action(int number, long atNanos) {
+            this(number, atNanos, 0, List.of());
         }
     }
 
@@ -51,7 +52,7 @@ final class RecordingRandom implements RandomGenerator {
         } finally {
             past = List.of();
             drawing = Optional.empty();
-            actions.add(new Action(before.number, start, drawn));
+            actions.add(new Action(before.number, before.atNanos, start, drawn));
         }
     }
 

@@ -44,16 +44,12 @@ record Roles(Optional<SimulatedRole<?, ?>> own, List<SimulatedRole<?, ?>> others
                 .anyMatch(role -> role.name().equals(name));
     }
 
-    /** Returns whether one node may call another of another role. That is limited only between the roles of the application. */
+    /** Returns whether one role may call another. That is limited only between the roles of the application. */
     boolean mayCall(String caller, String callee) {
-        if (application.isEmpty()) {
-            return true;
-        }
-        var from = of(caller).or(() -> own).orElseThrow(); // only the own role has nodes that join
-        var to = of(callee).or(() -> own).orElseThrow();
-        return !isDescribed(from.name())
-                || !isDescribed(to.name())
-                || application.get().roleOf(from.nodeIds().getFirst()).callees().contains(to.name());
+        return !isDescribed(caller)
+                || !isDescribed(callee)
+                || application.orElseThrow().roles().stream()
+                        .anyMatch(role -> role.name().equals(caller) && role.callees().contains(callee));
     }
 
     Stream<SimulatedRole<?, ?>> all() {
@@ -76,27 +72,29 @@ record Roles(Optional<SimulatedRole<?, ?>> own, List<SimulatedRole<?, ?>> others
 
     /** Returns the simulation's role of the same name. */
     SimulatedRole<?, ?> find(SimulatedRole<?, ?> role) {
-        return all().filter(known -> known.name().equals(role.name()))
-                .findFirst()
+        return named(role.name())
                 .orElseThrow(() -> new IllegalArgumentException("the simulation has no role named " + role.name()
                         + "; add it with Simulation.with. Its roles are " + all().toList()));
     }
 
-    /** Returns the role of a node, unless that is a numbered node or an added service. */
+    /** Returns the role of a founder, unless that is a numbered node or an added service. */
     Optional<SimulatedRole<?, ?>> of(String node) {
         return all().filter(role -> role.nodeIds().contains(node)).findFirst();
     }
 
-    /** Returns the nodes of the roles beside the simulation's own. */
-    List<String> otherNodes() {
-        return others.stream().flatMap(role -> role.nodeIds().stream()).toList();
+    /** Returns the role of a name, if there is one. */
+    Optional<SimulatedRole<?, ?>> named(String name) {
+        return all().filter(role -> role.name().equals(name)).findFirst();
     }
 
-    /** Returns the nodes that a fault must not strike. An upgrade is not subject to the limits of a role. */
-    List<String> spared(String fault) {
-        return all().filter(role -> !fault.equals(Faults.UPGRADE) && !role.allows(fault))
-                .flatMap(role -> role.nodeIds().stream())
-                .toList();
+    /** Returns the name of the simulation's own role, which is {@code n} for numbered nodes. */
+    String ownName() {
+        return own.map(SimulatedRole::name).orElse("n");
+    }
+
+    /** Returns whether a fault must not strike a role. An upgrade is not subject to the limits of a role. */
+    boolean spares(String role, String fault) {
+        return !fault.equals(Faults.UPGRADE) && named(role).filter(it -> !it.allows(fault)).isPresent();
     }
 
     /** Returns the nodes that the nemesis upgrades. */

@@ -153,7 +153,7 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
                 quick.follow(found.seed(), script, RunLog.plain()).signature().equals(found.signature());
         var whole = found.script();
         var smallest = budget.takeRun(whole::describeSize) && reproduces.test(whole)
-                ? Shrinker.shrink(whole, reproduces, budget)
+                ? Shrinker.shrink(whole, found.violation().map(HistoryViolation::guesses).orElse(List.of()), reproduces, budget)
                 : whole;
         var shrunk = follow(found.seed(), smallest, RunLog.plain()).following(smallest);
         return shrunk.failure()

@@ -1,5 +1,9 @@
 package dev.gyre.core.simulation;
 
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.function.Function;
+import java.util.ArrayList;
 import dev.gyre.core.nemesis.ScheduledFault;
 import dev.gyre.core.search.Shrinkable;
 import dev.gyre.core.simulation.RecordingRandom.Action;
@@ -12,42 +16,54 @@ import java.util.stream.Stream;
 /**
  * The parts of a scenario's run that shrinking can remove.
  *
- * @param nodes the nodes that found the cluster
+ * @param groups the nodes of each role, beginning with the simulation's own
  * @param timeLimitNanos the length of the chaos phase
  * @param faults the faults of the nemesis
  * @param plan the planned faults
- * @param administration the procedures of the operator, if there is one
  * @param actions the executions of {@link SimulationRun#every} actions
+ * @param settles false if the run ends after its chaos phase, with only the checks that hold at any time
  */
 record ScenarioScript(
-        List<String> nodes,
-        long timeLimitNanos,
-        List<ScheduledFault> faults,
-        FaultPlan plan,
-        Optional<AdminPlan> administration,
-        List<Action> actions)
+        List<Group> groups, long timeLimitNanos, List<ScheduledFault> faults, FaultPlan plan, List<Action> actions, boolean settles)
         implements Shrinkable<ScenarioScript> {
+    /**
+     * The nodes of one role.
+     *
+     * @param role its name, with which the ids of its nodes begin
+     * @param administration the procedures of its operator, if it has one
+     */
+    record Group(String role, List<String> founders, Optional<AdminPlan> administration) {
+        /** Returns the founders, followed by the nodes that the operator adds. */
+        List<String> participants() {
+            var added = procedures().stream()
+                    .map(AdminPlan.Step::fault)
+                    .filter(AdminFault.Add.class::isInstance)
+                    .map(AdminFault::node);
+            return Stream.concat(founders.stream(), added).distinct().toList();
+        }
 
-    /** Returns the founders, followed by the nodes that the operator adds. */
-    List<String> participants() {
-        var added = procedures().stream()
-                .map(AdminPlan.Step::fault)
-                .filter(AdminFault.Add.class::isInstance)
-                .map(AdminFault::node);
-        return Stream.concat(nodes.stream(), added).distinct().toList();
+        /** Returns the founders, followed by all nodes that may join. Faults may name any of them. */
+        List<String> machines() {
+            var spare = administration.isPresent() ? AdminSwarm.spareNames(role, founders) : List.<String>of();
+            return Stream.of(founders, spare, participants())
+                    .flatMap(List::stream)
+                    .distinct()
+                    .toList();
+        }
+
+        private List<AdminPlan.Step> procedures() {
+            return administration.orElse(AdminPlan.NONE).steps();
+        }
     }
 
-    /** Returns the founders, followed by all nodes that may join. Faults may name any of them. */
-    List<String> machines() {
-        var spare = administration.isPresent() ? AdminSwarm.spareNames(nodes) : List.<String>of();
-        return Stream.of(nodes, spare, participants())
-                .flatMap(List::stream)
-                .distinct()
-                .toList();
+    /** Returns the founders of the simulation's own role. */
+    List<String> nodes() {
+        return groups.getFirst().founders;
     }
 
-    private List<AdminPlan.Step> procedures() {
-        return administration.orElse(AdminPlan.NONE).steps();
+    /** Returns some nodes of each role. */
+    List<String> all(Function<Group, List<String>> nodesOf) {
+        return groups.stream().flatMap(group -> nodesOf.apply(group).stream()).toList();
     }
 
     @Override
@@ -56,48 +72,66 @@ record ScenarioScript(
                 .filter(step -> step.at().toNanos() < limitNanos)
                 .toList();
         return new ScenarioScript(
-                nodes,
+                groups,
                 limitNanos,
                 ScheduledFault.until(faults, limitNanos),
-                new FaultPlan(earlier),
-                administration,
-                actions);
+                new FaultPlan(earlier), actions.stream().filter(action -> action.atNanos() <= limitNanos).toList(), settles);
     }
 
     @Override
     public ScenarioScript withFaults(List<ScheduledFault> others) {
-        return new ScenarioScript(nodes, timeLimitNanos, others, plan, administration, actions);
+        return new ScenarioScript(groups, timeLimitNanos, others, plan, actions, settles);
     }
 
     ScenarioScript withPlan(List<FaultPlan.Step> steps) {
-        return new ScenarioScript(nodes, timeLimitNanos, faults, new FaultPlan(steps), administration, actions);
+        return new ScenarioScript(groups, timeLimitNanos, faults, new FaultPlan(steps), actions, settles);
     }
 
-    private ScenarioScript withProcedures(List<AdminPlan.Step> steps) {
-        return new ScenarioScript(nodes, timeLimitNanos, faults, plan, Optional.of(new AdminPlan(steps)), actions);
+    /** Returns this script with only the actions at the given times. */
+    ScenarioScript withActionsAt(Set<Long> times) {
+        return withActions(actions.stream().filter(action -> times.contains(action.atNanos())).toList());
+    }
+
+    ScenarioScript withoutSettling() {
+        return new ScenarioScript(groups, timeLimitNanos, faults, plan, actions, false);
+    }
+
+    private ScenarioScript with(int index, Group group) {
+        var others = new ArrayList<>(groups);
+        others.set(index, group);
+        return new ScenarioScript(others, timeLimitNanos, faults, plan, actions, settles);
+    }
+
+    private Part<ScenarioScript, ?> procedures(int index) {
+        return new Part<ScenarioScript, AdminPlan.Step>(script -> script.groups.get(index).procedures(), (script, steps) -> {
+            var group = script.groups.get(index);
+            return script.with(index, new Group(group.role, group.founders, Optional.of(new AdminPlan(steps))));
+        });
     }
 
     ScenarioScript withActions(List<Action> others) {
-        return new ScenarioScript(nodes, timeLimitNanos, faults, plan, administration, List.copyOf(others));
+        return new ScenarioScript(groups, timeLimitNanos, faults, plan, List.copyOf(others), settles);
     }
 
+    /** Removes a node of the simulation's own role. The services of other roles may have the ids of theirs built in. */
     private ScenarioScript withoutLastNode() {
-        var fewer = ScheduledFault.withoutNode(faults, nodes.getLast());
-        return new ScenarioScript(
-                nodes.subList(0, nodes.size() - 1), timeLimitNanos, fewer, plan, administration, actions);
+        var own = groups.getFirst();
+        var fewer = new Group(own.role, own.founders.subList(0, own.founders.size() - 1), own.administration);
+        return with(0, fewer).withFaults(ScheduledFault.withoutNode(faults, own.founders.getLast()));
     }
 
     @Override
     public List<Part<ScenarioScript, ?>> parts() {
-        return List.of(
-                new Part<ScenarioScript, FaultPlan.Step>(script -> script.plan.steps(), ScenarioScript::withPlan),
-                new Part<>(ScenarioScript::procedures, ScenarioScript::withProcedures),
-                new Part<>(ScenarioScript::actions, ScenarioScript::withActions));
+        var parts = new ArrayList<Part<ScenarioScript, ?>>();
+        parts.add(new Part<ScenarioScript, FaultPlan.Step>(script -> script.plan.steps(), ScenarioScript::withPlan));
+        IntStream.range(0, groups.size()).forEach(index -> parts.add(procedures(index)));
+        parts.add(new Part<>(ScenarioScript::actions, ScenarioScript::withActions));
+        return parts;
     }
 
     @Override
     public List<UnaryOperator<ScenarioScript>> smallerClusters() {
-        return Collections.nCopies(nodes.size() - 1, ScenarioScript::withoutLastNode);
+        return Collections.nCopies(nodes().size() - 1, ScenarioScript::withoutLastNode);
     }
 
     @Override
@@ -107,10 +141,11 @@ record ScenarioScript(
 
     @Override
     public String describeSize() {
-        return Wording.count(nodes.size(), "node") + ", "
+        int procedures = groups.stream().mapToInt(group -> group.procedures().size()).sum();
+        boolean isAdministered = groups.stream().anyMatch(group -> group.administration.isPresent());
+        return Wording.count(all(Group::founders).size(), "node") + ", "
                 + Wording.count(plan.steps().size() + faults.size(), "fault step")
-                + (administration.isPresent()
-                        ? ", " + Wording.count(procedures().size(), "administration step")
+                + (isAdministered ? ", " + Wording.count(procedures, "administration step")
                         : "")
                 + " and " + Wording.count(actions.size(), "client action");
     }

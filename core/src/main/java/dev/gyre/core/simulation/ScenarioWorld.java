@@ -71,14 +71,8 @@ record ScenarioWorld(
     }
 
     private static ScenarioScript script(Simulation<?, ?> simulation, int usualNodeCount, RandomStreams streams) {
-        var nodes = simulation.nodeIds(usualNodeCount);
         return new ScenarioScript(
-                nodes,
-                simulation.chaos().toNanos(),
-                List.of(),
-                FaultPlan.NONE,
-                simulation.drawAdministration(nodes, streams),
-                List.of());
+                simulation.drawGroups(usualNodeCount, streams), simulation.chaos().toNanos(), List.of(), FaultPlan.NONE, List.of(), true);
     }
 
     /** Returns this world with a script that the run follows exactly. */

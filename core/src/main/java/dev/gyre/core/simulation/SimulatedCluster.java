@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.simulation.ScenarioScript.Group;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.nemesis.Agenda;
 import dev.gyre.core.nemesis.ClusterActivity;
@@ -25,8 +26,7 @@ final class SimulatedCluster implements FaultTarget {
     private final RunLog log;
     private final Timeline timeline;
     private final SimulatedNetwork network;
-    /** The founders of the simulation's own role, and the nodes that may join it. */
-    private final List<String> ownNodes;
+    private final List<Group> groups;
 
     /** The nodes of all roles, without auxiliary services. */
     private final List<String> machines;
@@ -49,7 +49,8 @@ final class SimulatedCluster implements FaultTarget {
     private final ScriptedFaults scripted;
     private final InvariantChecker invariants;
 
-    private Optional<SimulatedOperator> operator = Optional.empty();
+    private final Map<String, SimulatedOperator> operatorsByRole = new LinkedHashMap<>();
+    private final Map<String, Group> groupsByNode = new TreeMap<>();
     private int clientCount;
 
     SimulatedCluster(Simulation<?, ?> simulation, ScenarioWorld world, RandomStreams streams, RunLog log) {
@@ -58,13 +59,14 @@ final class SimulatedCluster implements FaultTarget {
         this.log = log;
         this.timeline = log.timeline();
         this.roles = simulation.roles();
-        this.ownNodes = world.script().machines();
-        this.machines = withOtherRoles(ownNodes);
+        this.groups = world.script().groups();
+        this.machines = world.script().all(Group::machines);
+        groups.forEach(group -> group.machines().forEach(id -> groupsByNode.put(id, group)));
         this.outdated = new ArrayList<>(roles.upgradable());
         outdated.retainAll(machines);
         this.world = world;
         this.targets =
-                world.isFixed() ? machines : withOtherRoles(world.script().participants());
+                world.isFixed() ? machines : world.script().all(Group::participants);
         this.allowed = simulation.faults().allowed();
         this.agenda = new Agenda(timeline);
         this.activity = new ClusterActivity(timeline, targets, id -> node(id).leadsSince());
@@ -82,20 +84,16 @@ final class SimulatedCluster implements FaultTarget {
         log.coverage().ifPresent(observers::add);
     }
 
-    private List<String> withOtherRoles(List<String> own) {
-        return Stream.concat(own.stream(), roles.otherNodes().stream()).toList();
-    }
-
     /** Attaches all participants and then starts them, because a service may send messages from its factory. */
     void start() {
-        var parts = simulation.parts(ownNodes);
+        var parts = simulation.parts(groups);
         parts.forEach(this::add);
         roles.requirePeersAmong(machines);
         machines.forEach(network::nameNode);
         stubs().forEach(network::nameStub);
         if (!roles.others().isEmpty()) {
             parts.stream().filter(part -> machines.contains(part.id())).forEach(part -> partsById.put(part.id(), part));
-            network.treatAsRemote(this::isRemote, letter -> roles.mayCall(letter.src(), letter.dest()));
+            network.treatAsRemote(this::isRemote, letter -> roles.mayCall(roleOf(letter.src()), roleOf(letter.dest())));
         }
         for (var link : simulation.linkLatencies()) {
             idsOf(link.one())
@@ -105,7 +103,8 @@ final class SimulatedCluster implements FaultTarget {
         spared(Faults.LOSS).forEach(id -> network.spare(id, SimulatedNetwork.Fate.LOST));
         spared(Faults.DUPLICATE).forEach(id -> network.spare(id, SimulatedNetwork.Fate.REPEATED));
         spared(Faults.REORDER).forEach(id -> network.spare(id, SimulatedNetwork.Fate.HELD));
-        ownNodes.stream().filter(id -> !world.script().nodes().contains(id)).forEach(id -> node(id).switchOff());
+        var founders = world.script().all(Group::founders);
+        machines.stream().filter(id -> !founders.contains(id)).forEach(id -> node(id).switchOff());
         if (world.encodesMessages()) {
             log.list("messages are encoded as JSON");
             machines.forEach(id -> node(id).encodeMessages());
@@ -117,15 +116,13 @@ final class SimulatedCluster implements FaultTarget {
             machines.forEach(id -> node(id).keepCacheWhenStopped());
         }
         parts.forEach(part -> node(part.id()).start());
-        world.script().administration().ifPresent(this::administer);
+        groups.forEach(group -> group.administration().ifPresent(plan -> administer(group, plan)));
     }
 
     /** Returns the participants for which a name stands. A numbered node may exist only in some seeds. */
     private List<String> idsOf(String name) {
-        return roles.all()
-                .filter(role -> role.name().equals(name))
-                .findFirst()
-                .map(role -> roles.isOwn(role) ? ownNodes : role.nodeIds())
+        return roles.named(name)
+                .map(role -> group(name).machines())
                 .orElseGet(() -> List.of(roles.own().isEmpty() && SimulatedNetwork.isNode(name) ? name : known(name)));
     }
 
@@ -139,12 +136,23 @@ final class SimulatedCluster implements FaultTarget {
                 && !receiver.peers().orElse(List.of()).contains(letter.src());
     }
 
-    private void administer(AdminPlan plan) {
+    private Group group(String role) {
+        return groups.stream().filter(group -> group.role().equals(role)).findFirst().orElseThrow();
+    }
+
+    /** Returns the name of a node's role, or the empty string for an added service. */
+    private String roleOf(String id) {
+        var group = groupsByNode.get(id);
+        return group == null ? "" : group.role();
+    }
+
+    private void administer(Group group, AdminPlan plan) {
         var cluster = new TreeMap<>(nodes);
-        cluster.keySet().retainAll(ownNodes);
+        cluster.keySet().retainAll(group.machines());
+        var arguments = node(group.founders().getFirst()).identity().arguments();
         scripted.disturb();
-        operator = Optional.of(new SimulatedOperator(
-                timeline, cluster, world.script().nodes(), simulation.nodeArguments(), plan, log::operated));
+        operatorsByRole.put(
+                group.role(), new SimulatedOperator(timeline, cluster, group.founders(), arguments, plan, log::operated));
     }
 
     private <P, S> void add(Simulation.Part<P, S> part) {
@@ -163,8 +171,14 @@ final class SimulatedCluster implements FaultTarget {
         nodes.put(part.id(), node);
     }
 
-    Optional<SimulatedOperator> operator() {
-        return operator;
+    List<SimulatedOperator> operators() {
+        return List.copyOf(operatorsByRole.values());
+    }
+
+    /** Returns the voters of a role that its operator has confirmed last, or else its founders. */
+    List<String> members(String role) {
+        var operator = operatorsByRole.get(role);
+        return operator == null ? group(role).founders() : operator.voters();
     }
 
     @Override
@@ -176,9 +190,11 @@ final class SimulatedCluster implements FaultTarget {
         observers.add(observer);
     }
 
-    /** Returns the nodes that the operator has not stopped. */
-    List<String> switchedOn() {
-        return ownNodes.stream().filter(id -> !node(id).isSwitchedOff()).toList();
+    /** Returns the nodes of a role that no operator has stopped. */
+    List<String> switchedOn(String role) {
+        return operatorsByRole.containsKey(role)
+                ? group(role).machines().stream().filter(id -> !node(id).isSwitchedOff()).toList()
+                : group(role).founders();
     }
 
     /** Returns the id of a new client. */
@@ -216,14 +232,15 @@ final class SimulatedCluster implements FaultTarget {
 
     @Override
     public List<List<String>> clusters() {
-        var own = targets.stream().filter(ownNodes::contains).toList();
-        return Stream.concat(Stream.of(own), roles.others().stream().map(SimulatedRole::nodeIds))
+        return groups.stream()
+                .map(world.isFixed() ? Group::machines : Group::participants)
                 .toList();
     }
 
     @Override
     public List<String> spared(String fault) {
-        return sparedByFault.computeIfAbsent(fault, roles::spared);
+        return sparedByFault.computeIfAbsent(
+                fault, absent -> machines.stream().filter(id -> roles.spares(roleOf(id), fault)).toList());
     }
 
     @Override
@@ -362,7 +379,8 @@ final class SimulatedCluster implements FaultTarget {
     @Override
     public boolean corrupt(String id, double where) {
         var node = node(id);
-        boolean isTolerated = operator.map(it -> it.toleratesCorruption(id)).orElse(true);
+        var operator = operatorsByRole.get(roleOf(id));
+        boolean isTolerated = operator == null || operator.toleratesCorruption(id);
         if (isTolerated) {
             node.corruptDisk(where);
         }

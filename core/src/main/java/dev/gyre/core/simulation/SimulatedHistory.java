@@ -1,5 +1,8 @@
 package dev.gyre.core.simulation;
 
+import java.util.stream.Collectors;
+import java.util.function.UnaryOperator;
+import java.util.TreeSet;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
@@ -46,6 +49,9 @@ public final class SimulatedHistory<I, O> {
     /** The operations by their index. An open one has an unknown outcome. */
     private final List<Operation<I, O>> operations = new ArrayList<>();
 
+    /** The time of the script at which each operation was invoked, which identifies its action. */
+    private final List<Long> scriptNanos = new ArrayList<>();
+
     private final Map<Integer, Integer> lastByWorker = new TreeMap<>();
     private final Outcome<O> open = new Outcome.Unknown<>(new RpcError(ErrorCode.TIMEOUT, "the operation is still open"));
     private int processCount;
@@ -79,6 +85,7 @@ public final class SimulatedHistory<I, O> {
     private void add(int process, I input, Promise<? extends O> result) {
         int index = operations.size();
         long invokedNanos = run.nowNanos();
+        scriptNanos.add(run.scriptNanos());
         operations.add(new Operation<>(index, process, input, invokedNanos, open, invokedNanos));
         result.whenDone(outcome -> operations.set(
                 index,
@@ -97,7 +104,7 @@ public final class SimulatedHistory<I, O> {
 
     /** Requires the history to be linearizable, as {@link #check} does with {@link Linearizability}. */
     public void checkLinearizable(Model<?, I, O> model) {
-        check(history -> Linearizability.check(model, history));
+        run.checkSafety(verdict(history -> Linearizability.check(model, history), input -> "", true));
     }
 
     /**
@@ -107,7 +114,7 @@ public final class SimulatedHistory<I, O> {
      * @param key returns the key of an input
      */
     public void checkLinearizable(Model<?, I, O> model, Function<? super I, ?> key) {
-        check(history -> PerKey.check(keyed(history, key), ofKey -> Linearizability.check(model, ofKey)));
+        run.checkSafety(verdict(history -> PerKey.check(keyed(history, key), ofKey -> Linearizability.check(model, ofKey)), key, true));
     }
 
     private List<Operation<Keyed<Object, I>, O>> keyed(List<Operation<I, O>> history, Function<? super I, ?> key) {
@@ -129,15 +136,20 @@ public final class SimulatedHistory<I, O> {
      * @param checker one of {@link dev.gyre.core.checker}, or your own. Its sentence names an operation as in {@code operation 7}
      */
     public void check(Function<List<Operation<I, O>>, CheckResult> checker) {
+        run.check(verdict(checker, input -> input instanceof Keyed<?, ?> keyed ? keyed.key() : "", false));
+    }
+
+    private Runnable verdict(Function<List<Operation<I, O>>, CheckResult> checker, Function<? super I, ?> key, boolean isSafety) {
         int number = ++checkCount;
-        run.check(() -> {
+        return () -> {
             var result = checker.apply(operations());
             run.sometimes("check " + number + " of the history has a verdict", result.validity() != Validity.UNKNOWN);
             if (result.validity() == Validity.INVALID) {
                 var kind = result.kind().orElse("");
-                throw new HistoryViolation(result.sentence(), number + " " + kind, blame(named(result)), null);
+                var named = named(result);
+                throw new HistoryViolation(result.sentence(), number + " " + kind, blame(named), guesses(named, key, isSafety), null);
             }
-        });
+        };
     }
 
     /** Returns the operations that a verdict names, except those that are merely concurrent with an impossible one. */
@@ -160,7 +172,8 @@ public final class SimulatedHistory<I, O> {
                 assertion.accept(operation);
             } catch (AssertionError e) {
                 var verdict = describe(operation) + ": " + Objects.toString(e.getMessage(), "it fails a check").strip();
-                throw new HistoryViolation(verdict, Integer.toString(number), blame(List.of(operation)), e);
+                var named = List.of(operation);
+                throw new HistoryViolation(verdict, Integer.toString(number), blame(named), guesses(named, input -> "", false), e);
             }
         }));
     }
@@ -168,6 +181,28 @@ public final class SimulatedHistory<I, O> {
     private String describe(Operation<I, O> operation) {
         var outcome = operation.isOk() ? "succeeded" : operation.isUnknown() ? "has an unknown outcome" : "failed";
         return operation.input() + " (" + References.OPERATION + operation.index() + ") " + outcome;
+    }
+
+    /**
+     * Returns what a verdict suggests for shrinking: the run can end with the operations that it names, and needs only those on
+     * their keys, or even only themselves. A large system is too slow to find that out by bisection.
+     */
+    private List<UnaryOperator<ScenarioScript>> guesses(List<Operation<I, O>> named, Function<? super I, ?> key, boolean isSafety) {
+        var guesses = new ArrayList<UnaryOperator<ScenarioScript>>();
+        if (isSafety) {
+            guesses.add(ScenarioScript::withoutSettling);
+        }
+        named.stream()
+                .mapToLong(it -> scriptNanos.get(it.index()) + it.completedNanos() - it.invokedNanos() + 1)
+                .max()
+                .ifPresent(endNanos -> guesses.add(script -> script.until(Math.min(endNanos, script.timeLimitNanos()))));
+        var keys = named.stream().<Object>map(it -> key.apply(it.input())).toList();
+        var related = operations.stream().filter(it -> keys.contains(key.apply(it.input()))).toList();
+        for (var kept : List.of(related, named)) {
+            var times = kept.stream().map(it -> scriptNanos.get(it.index())).collect(Collectors.toCollection(TreeSet::new));
+            guesses.add(script -> script.withActionsAt(times));
+        }
+        return guesses;
     }
 
     private static List<Blame> blame(List<? extends Operation<?, ?>> named) {

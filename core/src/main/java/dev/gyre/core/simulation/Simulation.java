@@ -1,5 +1,10 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.simulation.ScenarioScript.Group;
+import java.util.random.RandomGenerator;
+import java.util.TreeSet;
+import java.util.TreeMap;
+import java.util.Map;
 import dev.gyre.core.Internal;
 import dev.gyre.core.ProblemCode;
 import dev.gyre.core.ServiceFactory;
@@ -22,7 +27,6 @@ import dev.gyre.core.search.Trial;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -102,8 +106,10 @@ public final class Simulation<M, S> {
     private boolean healsMajorityFirst;
     private FaultSelection faults = FaultSelection.parse(FaultSelection.ALL);
     private Optional<FaultPlan> plan = Optional.empty();
-    private final Set<AdminKind> adminKinds = EnumSet.noneOf(AdminKind.class);
-    private Optional<AdminPlan> adminPlan = Optional.empty();
+    
+    /** The operators by the name of their role, which is empty for the simulation's own. */
+    private final Map<String, Procedures> operators = new TreeMap<>();
+
     private boolean takesEarlySnapshots = true;
     private boolean checksReplicas = true;
     private List<Long> seeds = LongStream.rangeClosed(1, 100).boxed().toList();
@@ -131,6 +137,9 @@ public final class Simulation<M, S> {
             SimulatedRole.Version<P, T> version,
             List<String> arguments,
             Optional<List<String>> peers) {}
+
+    /** The plan of an operator, or else the kinds from which each seed draws one. */
+    private record Procedures(Set<AdminKind> kinds, Optional<AdminPlan> plan) {}
 
     /** A request for the transcripts of the first seeds of each sweep. */
     private record Transcription(Consumer<List<String>> listener, boolean endsSweep) {}
@@ -351,9 +360,19 @@ public final class Simulation<M, S> {
      * }</pre>
      */
     public Simulation<M, S> administration(Set<AdminKind> allowed) {
-        adminKinds.clear();
-        adminKinds.addAll(allowed);
-        adminPlan = Optional.empty();
+        return administration("", allowed);
+    }
+
+    /**
+     * Adds an operator for a role, as {@link #administration(Set)} does for the simulation's own. Each role can have one. A new node
+     * takes the next number, as in {@code store3}. Other roles know only the founders of a role that they call, so its first node
+     * is never removed.
+     *
+     * @param role the name of the role. It is refused when the simulation runs if it is unknown, a stub, or has peers in other roles
+     * @since 0.6.0
+     */
+    public Simulation<M, S> administration(String role, Set<AdminKind> allowed) {
+        operators.put(role, new Procedures(new TreeSet<>(allowed), Optional.empty()));
         return this;
     }
 
@@ -376,7 +395,17 @@ public final class Simulation<M, S> {
      * has caught up.
      */
     public Simulation<M, S> administration(AdminPlan newPlan) {
-        adminPlan = Optional.of(newPlan);
+        return administration("", newPlan);
+    }
+
+    /**
+     * Adds an operator who carries out exactly this plan in a role, as {@link #administration(AdminPlan)} does in the simulation's own.
+     *
+     * @param role the name of the role, as for {@link #administration(String, Set)}
+     * @since 0.6.0
+     */
+    public Simulation<M, S> administration(String role, AdminPlan newPlan) {
+        operators.put(role, new Procedures(Set.of(), Optional.of(newPlan)));
         return this;
     }
 
@@ -648,8 +677,7 @@ public final class Simulation<M, S> {
         other.healsMajorityFirst = healsMajorityFirst;
         other.plan = plan;
         other.faults = faults;
-        other.adminKinds.addAll(adminKinds);
-        other.adminPlan = adminPlan;
+        other.operators.putAll(operators);
         other.takesEarlySnapshots = takesEarlySnapshots;
         other.checksReplicas = checksReplicas;
         other.seeds = seeds;
@@ -677,16 +705,8 @@ public final class Simulation<M, S> {
         return payloads;
     }
 
-    List<String> nodeIds(int usualCount) {
-        return nodeIds.orElseGet(() -> numbered(usualCount));
-    }
-
     private static List<String> numbered(int count) {
         return IntStream.range(0, count).mapToObj(i -> "n" + i).toList();
-    }
-
-    List<String> nodeArguments() {
-        return arguments;
     }
 
     Roles roles() {
@@ -697,18 +717,18 @@ public final class Simulation<M, S> {
         return services.stream().map(Part::id).toList();
     }
 
-    /** Returns the auxiliary services, the nodes of the other roles, and the given nodes of the simulation's own. */
-    List<Part<?, ?>> parts(List<String> nodes) {
+    /** Returns the auxiliary services, the nodes of the other roles, and those of the simulation's own. */
+    List<Part<?, ?>> parts(List<Group> groups) {
         var parts = new ArrayList<>(services);
-        for (var role : roles.others()) {
+        for (var group : groups.subList(1, groups.size())) {
+            var role = roles.named(group.role()).orElseThrow();
             var peers = role.givenPeers().or(() -> Optional.of(role.nodeIds()));
-            role.nodeIds()
-                    .forEach(id ->
+            group.machines().forEach(id ->
                             parts.add(new Part<>(id, role.name(), role.firstVersion(), role.nodeArguments(), peers)));
         }
         var version = new SimulatedRole.Version<>(payloads, factory);
         var peers = roles.own().flatMap(SimulatedRole::givenPeers);
-        nodes.forEach(id -> parts.add(new Part<>(id, "", version, arguments, peers)));
+        groups.getFirst().machines().forEach(id -> parts.add(new Part<>(id, "", version, arguments, peers)));
         return parts;
     }
 
@@ -751,10 +771,33 @@ public final class Simulation<M, S> {
                 || faults().named().contains(Faults.CLIENTS);
     }
 
-    Optional<AdminPlan> drawAdministration(List<String> founders, RandomStreams streams) {
-        return adminPlan.isPresent() || adminKinds.isEmpty()
-                ? adminPlan
-                : Optional.of(AdminSwarm.draw(adminKinds, founders, chaos(), streams));
+    /** Returns the nodes of each role with the plan of its operator, beginning with the simulation's own. */
+    List<Group> drawGroups(int usualNodeCount, RandomStreams streams) {
+        for (var name : operators.keySet()) {
+            var role = roles.named(name).filter(it -> !it.isStub() && (roles.isOwn(it) || it.givenPeers().isEmpty()));
+            if (!name.isEmpty() && role.isEmpty()) {
+                throw new IllegalArgumentException("administration needs a role that is a cluster of its own and no stub, but "
+                        + name + " is none; the roles are " + roles.all().toList());
+            }
+        }
+        var groups = new ArrayList<Group>();
+        var own = Optional.ofNullable(operators.getOrDefault(roles.ownName(), operators.get("")));
+        var founders = nodeIds.orElseGet(() -> numbered(usualNodeCount));
+        groups.add(drawGroup(roles.ownName(), founders, own, streams.fork("swarm administration")));
+        for (var role : roles.others()) {
+            var procedures = Optional.ofNullable(operators.get(role.name()));
+            groups.add(drawGroup(role.name(), role.nodeIds(), procedures, streams.fork("administration of " + role.name())));
+        }
+        return groups;
+    }
+
+    private Group drawGroup(String role, List<String> founders, Optional<Procedures> procedures, RandomGenerator random) {
+        boolean isCalled = roles.all().anyMatch(other -> !other.name().equals(role) && !other.isStub() && roles.mayCall(other.name(), role))
+                || !role.equals(roles.ownName());
+        var drawn = procedures.flatMap(it -> it.kinds.isEmpty()
+                ? it.plan
+                : Optional.of(AdminSwarm.draw(it.kinds, role, founders, isCalled, chaos(), random)));
+        return new Group(role, founders, drawn);
     }
 
     boolean takesEarlySnapshots() {
@@ -867,8 +910,7 @@ public final class Simulation<M, S> {
     public void test(SimulatedWorkload workload) {
         refuseForWorkload(plan.isPresent(), "a FaultPlan", "use nemesis");
         refuseForWorkload(
-                adminPlan.isPresent() || !adminKinds.isEmpty(),
-                "administration",
+                operators.values().stream().anyMatch(it -> it.plan.isPresent() || !it.kinds.isEmpty()), "administration",
                 "add membership and wipe to the nemesis");
         refuseForWorkload(!services.isEmpty(), "with", "remove it, since Maelstrom's services are always present");
         refuseForWorkload(

@@ -66,6 +66,7 @@ public final class SimulationRun<M> {
     private final RecordingRandom random;
     private final List<Runnable> whenSettled = new ArrayList<>();
     private final List<Runnable> checks = new ArrayList<>();
+    private final List<Runnable> safetyChecks = new ArrayList<>();
     private final List<Function<String, ? extends Promise<?>>> probes = new ArrayList<>();
     /** The number of {@link #every} actions that have become due. */
     private int due;
@@ -98,9 +99,7 @@ public final class SimulationRun<M> {
 
     /** Returns the ids of the nodes. With administration, these are the voters that the operator confirmed last. */
     public List<String> nodeIds() {
-        return cluster.operator()
-                .map(SimulatedOperator::voters)
-                .orElse(world.script().nodes());
+        return cluster.members(simulation.roles().ownName());
     }
 
     /**
@@ -108,12 +107,12 @@ public final class SimulationRun<M> {
      * operator has not stopped, so it may be one that has been removed or has yet to be added.
      */
     public String anyNode() {
-        return Draws.oneOf(random, cluster.operator().isEmpty() ? world.script().nodes() : cluster.switchedOn());
+        return Draws.oneOf(random, cluster.switchedOn(simulation.roles().ownName()));
     }
 
-    /** Returns the steps of administration that the operator has completed so far, in the order of their completion. */
+    /** Returns the steps of administration that have been completed so far, role by role, in the order of their completion. */
     public List<AdminPlan.Step> administered() {
-        return cluster.operator().map(SimulatedOperator::completed).orElse(List.of());
+        return cluster.operators().stream().flatMap(operator -> operator.completed().stream()).toList();
     }
 
     /**
@@ -164,25 +163,23 @@ public final class SimulationRun<M> {
     }
 
     /**
-     * Returns the ids of the nodes of a role.
+     * Returns the ids of the nodes of a role, as {@link #nodeIds()} does.
      *
      * @throws IllegalArgumentException if the simulation has no such role
      * @since 0.5.0
      */
     public List<String> nodeIds(SimulatedRole<?, ?> role) {
-        return simulation.roles().isOwn(role)
-                ? nodeIds()
-                : simulation.roles().find(role).nodeIds();
+        return cluster.members(simulation.roles().find(role).name());
     }
 
     /**
-     * Returns one of the nodes of a role, drawn from the clients' random numbers.
+     * Returns one of the nodes of a role, as {@link #anyNode()} does.
      *
      * @throws IllegalArgumentException if the simulation has no such role
      * @since 0.5.0
      */
     public String anyNode(SimulatedRole<?, ?> role) {
-        return simulation.roles().isOwn(role) ? anyNode() : Draws.oneOf(random, nodeIds(role));
+        return Draws.oneOf(random, cluster.switchedOn(simulation.roles().find(role).name()));
     }
 
     /**
@@ -297,7 +294,7 @@ public final class SimulationRun<M> {
     private void repeatDuringChaos(Duration period, Runnable action) {
         agenda.after(period.toNanos(), () -> {
             if (agenda.nowNanos() <= chaosNanos) {
-                var known = world.isFixed() ? keptActions.get(due) : new Action(due);
+                var known = world.isFixed() ? keptActions.get(due) : new Action(due, agenda.nowNanos());
                 due++;
                 if (known != null) {
                     random.during(known, action);
@@ -394,6 +391,17 @@ public final class SimulationRun<M> {
         pending.abandon();
     }
 
+    /** Registers a check that a correct system passes at any time, even before it has settled. */
+    void checkSafety(Runnable assertion) {
+        check(assertion);
+        safetyChecks.add(assertion);
+    }
+
+    /** Returns the time of the script, which stands still during a long outage. */
+    long scriptNanos() {
+        return agenda.nowNanos();
+    }
+
     /** Returns the script that repeats this run. */
     ScenarioScript script() {
         return world.script().withFaults(cluster.strikes()).withActions(random.actions());
@@ -417,6 +425,13 @@ public final class SimulationRun<M> {
             advance(chaosNanos + agenda.lagNanos());
             advanceWhile(() -> !isPhaseOver && agenda.isSuspended(), Long.MAX_VALUE);
         } while (!isPhaseOver && agenda.nowNanos() < chaosNanos);
+        if (!world.script().settles()) {
+            cluster.healAll();
+            pending.awaitOpen();
+            advanceWhile(pending::isAwaiting, timeline.nowNanos() + LAST_REPLIES.toNanos());
+            safetyChecks.forEach(Runnable::run);
+            return;
+        }
         if (simulation.healsMajorityFirst()) {
             requireMajorityToServe();
         }
@@ -446,12 +461,12 @@ public final class SimulationRun<M> {
     private void settle(Duration settle) {
         long healedNanos = timeline.nowNanos();
         cluster.healAll();
-        cluster.operator().ifPresent(SimulatedOperator::windUp);
+        cluster.operators().forEach(SimulatedOperator::windUp);
         advance(healedNanos + settle.toNanos() / RESTART_SHARE);
         cluster.restartStopped(List.of());
         advance(healedNanos + settle.toNanos());
         if (!isPhaseOver) {
-            cluster.operator().ifPresent(SimulatedOperator::requireRecovered);
+            cluster.operators().forEach(SimulatedOperator::requireRecovered);
         }
     }
 
@@ -467,7 +482,7 @@ public final class SimulationRun<M> {
                 .filter(group -> group.size() >= FaultTarget.QUORUM_GROUP_MIN)
                 .filter(group -> !cluster.outagesOf(group.getFirst()).isEmpty())
                 .toList();
-        if (groups.isEmpty() || cluster.operator().isPresent()) {
+        if (groups.isEmpty() || !cluster.operators().isEmpty()) {
             throw new IllegalStateException("healMajorityFirst needs at least 3 nodes in a role that allows faults, and"
                     + " cannot be combined with administration, which changes what a majority is");
         }

@@ -1,5 +1,6 @@
 package dev.gyre.raft.group;
 
+import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
@@ -31,9 +32,9 @@ public final class MembershipEditor {
             throw new IllegalArgumentException(
                     "invalid node id \"" + id + "\": a node id consists of 1 to 200 letters, digits, '.', '_' and '-'");
         }
-        if (id.startsWith("c") && !node.nodeIds().contains(id)) {
+        if (IncomingMessage.isReservedId(id)) {
             throw new IllegalArgumentException(
-                    "invalid node id \"" + id + "\": ids that begin with c are reserved for clients");
+                    "invalid node id \"" + id + "\": c, alone or with a number, is reserved for clients");
         }
         return change(members -> {
             if (members.voters().contains(id)) {
