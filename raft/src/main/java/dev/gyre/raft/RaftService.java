@@ -538,7 +538,8 @@ public final class RaftService<E> {
      *   <li>The leader counts a member as alive unless it has left a heartbeat unanswered for the longest election
      *       timeout, 300 ms by default. A member that lags behind is alive; one that has stopped the group is not.
      *   <li>A follower returns what the leader has reported with its latest heartbeat.
-     *   <li>A node that hears no leader returns itself and the members that it has heard from within that timeout.
+     *   <li>A node that hears no leader returns itself and the members that it has heard from within that timeout, except
+     *       its last leader.
      * </ul>
      *
      * <p>The result is a hint for placing work and for monitoring. A member that is missing may be running, but slow or

@@ -28,9 +28,9 @@ import dev.gyre.stream.routes.RouteService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 
 /**
  * One node's part of a {@link Job} that runs on a cluster. There is no separate job manager: the nodes elect a
@@ -244,7 +244,7 @@ public final class ClusterJob {
      *     idempotent
      */
     public Promise<List<String>> remove(String id) {
-        return members(membership.remove(id));
+        return membersAfter(membership.remove(id), id, /* isMember= */ false);
     }
 
     /**
@@ -256,7 +256,7 @@ public final class ClusterJob {
      * @return a promise of the sorted ids of the members, with the same outcomes as {@link #remove}
      */
     public Promise<List<String>> add(String id) {
-        return members(membership.add(id, Optional.empty()));
+        return membersAfter(membership.add(id, Optional.empty()), id, /* isMember= */ true);
     }
 
     /**
@@ -268,15 +268,24 @@ public final class ClusterJob {
      * @return a promise of the sorted ids of the members, with the same outcomes as {@link #remove}
      */
     public Promise<List<String>> replace(String id) {
-        return members(membership.replace(id));
+        return membersAfter(membership.replace(id), id, /* isMember= */ true);
     }
 
-    private Promise<List<String>> members(Promise<MembershipAdminMessage> change) {
-        return change.map(done -> membership.list().groups().stream()
-                .flatMap(group -> Stream.concat(group.voters().stream(), group.spares().stream()))
-                .distinct()
-                .sorted()
-                .toList());
+    /** The leaders confirm a change, so this node's own copies of the groups may not have it yet. */
+    private Promise<List<String>> membersAfter(Promise<MembershipAdminMessage> change, String id, boolean isMember) {
+        return change.map(done -> {
+            var members = new TreeSet<String>();
+            for (var group : membership.list().groups()) {
+                members.addAll(group.voters());
+                members.addAll(group.spares());
+            }
+            if (isMember) {
+                members.add(id);
+            } else {
+                members.remove(id);
+            }
+            return List.copyOf(members);
+        });
     }
 
     /**

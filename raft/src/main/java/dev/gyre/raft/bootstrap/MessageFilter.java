@@ -176,6 +176,10 @@ public final class MessageFilter {
         var live = new TreeSet<>(core.membership().latest().all());
         live.removeIf(member -> !member.equals(node.nodeId())
                 && (hasLeader ? members.isSilent(member) : !members.wasHeardRecently(member)));
+        if (!hasLeader) {
+            // A removed learner still remembers its leader, which answers its questions but no longer leads it.
+            leadership.leader().ifPresent(live::remove);
+        }
         return live;
     }
 
