@@ -51,6 +51,8 @@ class LayersTest {
             "dev.gyre.core.simulation.SimulatedRole",
             "dev.gyre.core.simulation.SimulatedClient",
             "dev.gyre.core.simulation.SimulatedHistory",
+            "dev.gyre.core.simulation.HistoryViolation",
+            "dev.gyre.core.simulation.PlannedFaults",
             "dev.gyre.core.simulation.Roles",
             "dev.gyre.core.simulation.ScriptedFaults",
             "dev.gyre.core.simulation.SweepSummary",

@@ -3,10 +3,10 @@ package dev.gyre.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.codec.ErrorBody;
 import dev.gyre.core.host.LocalHost;
 import dev.gyre.core.host.StreamCluster;
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;

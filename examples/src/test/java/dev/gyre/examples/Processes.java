@@ -1,11 +1,11 @@
 package dev.gyre.examples;
 
-import dev.gyre.core.simulation.SimulatedHistory;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.history.Operation;
 import dev.gyre.core.simulation.SimulatedClient;
+import dev.gyre.core.simulation.SimulatedHistory;
 import dev.gyre.core.simulation.SimulationRun;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -96,16 +96,12 @@ class AdmittingGroupTest {
     @Sweep
     void logsThatAreLostOnABadNetworkAreReplacedToo() {
         SEEDS.forEach(seed -> {
-            play(
-                    seed,
-                    5,
-                    List.of("loss", "duplicate", "pause", "slow-disk"),
-                    run -> {
-                        run.after(Duration.ofSeconds(2), () -> propose(run, "n0"));
-                        run.after(Duration.ofSeconds(5), () -> loseDisk(run, "n0"));
-                        run.after(Duration.ofSeconds(10), () -> loseDisk(run, "n1"));
-                        run.after(Duration.ofSeconds(14), () -> propose(run, "n2"));
-                    });
+            play(seed, 5, List.of("loss", "duplicate", "pause", "slow-disk"), run -> {
+                run.after(Duration.ofSeconds(2), () -> propose(run, "n0"));
+                run.after(Duration.ofSeconds(5), () -> loseDisk(run, "n0"));
+                run.after(Duration.ofSeconds(10), () -> loseDisk(run, "n1"));
+                run.after(Duration.ofSeconds(14), () -> propose(run, "n2"));
+            });
             agree(seed, 10);
         });
     }

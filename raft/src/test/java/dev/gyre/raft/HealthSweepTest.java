@@ -162,8 +162,7 @@ class HealthSweepTest {
                     run.after(STALL, () -> released.complete(new Outcome.Ok<>(true)));
                 }
                 case SLOW_OUTPUT -> others.forEach(to -> run.inject(new Fault.NarrowLink(node, to, rate, STALL)));
-                case SLOW_INPUT ->
-                    others.forEach(from -> run.inject(new Fault.NarrowLink(from, node, rate, STALL)));
+                case SLOW_INPUT -> others.forEach(from -> run.inject(new Fault.NarrowLink(from, node, rate, STALL)));
                 case LOST_OUTPUT ->
                     others.forEach(to -> {
                         run.inject(new Fault.OneWayCut(node, to));

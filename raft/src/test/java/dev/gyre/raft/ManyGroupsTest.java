@@ -2,10 +2,10 @@ package dev.gyre.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.Event;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Service;
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.storage.EntryCodec;

@@ -70,8 +70,7 @@ final class ServiceRun {
         var simulation = Simulation.<HostMessage, Runnable>of(HostMessage.class, node -> new GroupHost(node, world))
                 .nodes(plan.nodes())
                 .latency(Latency.exponential(Duration.ofMillis(plan.latencyMillis())))
-                
-.nemesis(faults())
+                .nemesis(faults())
                 .chaos(CHAOS)
                 .settle(SETTLE);
         boolean isCalm = plan.kind() == ServicePlan.Kind.CALM;

@@ -3,27 +3,27 @@ package dev.gyre.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.api.Test;
-import dev.gyre.testsupport.Sweep;
-import dev.gyre.testsupport.Seeds;
-import dev.gyre.testsupport.EveryCommit;
-import dev.gyre.core.simulation.FaultPlan;
-import dev.gyre.core.simulation.AdminPlan;
-import dev.gyre.core.simulation.AdminKind;
-import dev.gyre.core.simulation.AdminFault;
 import dev.gyre.core.Event;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.checker.Model;
+import dev.gyre.core.simulation.AdminFault;
+import dev.gyre.core.simulation.AdminKind;
+import dev.gyre.core.simulation.AdminPlan;
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.SimulatedRole;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
+import dev.gyre.testsupport.EveryCommit;
+import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Slow;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -71,10 +71,13 @@ class ShardedStoreTest {
 
     private static ServiceFactory<Msg, Void> gateway(Bug bug) {
         return node -> {
-            var shards = SHARDS.stream().map(role -> NodeClient.of(node, role.nodeIds(), SPEC)).toList();
+            var shards = SHARDS.stream()
+                    .map(role -> NodeClient.of(node, role.nodeIds(), SPEC))
+                    .toList();
             var seen = new TreeMap<Integer, Long>();
             return (event, network) -> {
-                if (event instanceof Event.Received<Msg, Void>(var message) && message.payload() instanceof Request(var add)) {
+                if (event instanceof Event.Received<Msg, Void>(var message)
+                        && message.payload() instanceof Request(var add)) {
                     var shard = shards.get(add.key() % shards.size());
                     shard.submit(add, TIMEOUT)
                             .then(outcome -> {
@@ -97,7 +100,8 @@ class ShardedStoreTest {
     }
 
     private static Simulation<Msg, Void> store(Bug bug) {
-        var simulation = Simulation.of(SimulatedRole.of("gateway", Msg.class, gateway(bug)).nodes(2));
+        var simulation = Simulation.of(
+                SimulatedRole.of("gateway", Msg.class, gateway(bug)).nodes(2));
         SHARDS.forEach(simulation::with);
         return simulation;
     }
@@ -142,7 +146,8 @@ class ShardedStoreTest {
             }
             run.check(() -> SHARDS.forEach(shard -> {
                 assertThat(run.nodeIds(shard)).contains(shard.name() + 0).allMatch(id -> id.startsWith(shard.name()));
-                run.sometimes(shard.name() + " has other members", !run.nodeIds(shard).equals(shard.nodeIds()));
+                run.sometimes(
+                        shard.name() + " has other members", !run.nodeIds(shard).equals(shard.nodeIds()));
             }));
         });
     }
@@ -167,7 +172,8 @@ class ShardedStoreTest {
 
     @Test
     void administrationOfAnUnknownRoleIsRefused() {
-        assertThatThrownBy(() -> store(Bug.NONE).administration("middle", AdminKind.ALL).run(1, run -> {}))
+        assertThatThrownBy(() ->
+                        store(Bug.NONE).administration("middle", AdminKind.ALL).run(1, run -> {}))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("middle");
     }

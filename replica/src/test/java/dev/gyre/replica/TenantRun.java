@@ -109,9 +109,7 @@ final class TenantRun {
         if (event == Event.CALM) {
             simulation.faults(FaultPlan.NONE);
         } else {
-            simulation
-                    .nemesis("all")
-                    .administration(plan());
+            simulation.nemesis("all").administration(plan());
         }
         try {
             simulation.run(seed, this::play);

@@ -4,9 +4,9 @@ import static dev.gyre.stream.WordFiles.counts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Scenario;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.RaftGroups;

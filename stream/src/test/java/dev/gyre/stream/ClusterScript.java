@@ -2,11 +2,11 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.simulation.Fault;
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;

@@ -3,11 +3,11 @@ package dev.gyre.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.Problem;
 import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.json.JsonRecords;
 import dev.gyre.core.simulation.Fault;
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.raft.RaftGroups;

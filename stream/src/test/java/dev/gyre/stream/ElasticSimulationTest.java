@@ -2,11 +2,11 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import dev.gyre.testsupport.EveryCommit;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.junit.jupiter.api.Test;

@@ -68,8 +68,7 @@ final class JobRun {
             boolean hasStoreOnRaft) {
 
         /** Passes frames by reference. Messages are reliable and ordered, and nodes crash and pause. */
-        static final Kind DIRECT =
-                new Kind(4000, 10, TransportMode.Direct::new, List.of("kill", "pause"), false);
+        static final Kind DIRECT = new Kind(4000, 10, TransportMode.Direct::new, List.of("kill", "pause"), false);
 
         /**
          * Sends frames over links with small windows. Messages are reordered, and all faults occur that a node with an
@@ -188,12 +187,12 @@ final class JobRun {
                 kind.stores(NumbersJob.world()),
                 transport);
         return Simulation.of(JobMessage.class, factory)
+                .encodeMessages(false) // frames may be passed by reference
                 .nodes(kind.nodes(seed))
                 .latency(kind.latency(seed))
                 .chaos(CHAOS)
                 .settle(SETTLE)
-                
-.nemesis(kind.faults.toArray(String[]::new));
+                .nemesis(kind.faults.toArray(String[]::new));
     }
 
     /** Runs one seed under crashes and pauses, and throws if it fails. */
@@ -219,7 +218,10 @@ final class JobRun {
     /** Runs one seed with the faults of the nemesis instead of those of its kind, and throws if it fails. */
     static void checkUnderNemesis(Kind kind, long seed) {
         NumbersJob.runIn(new JobWorld(kind.records, kind.pauseMillis));
-        simulation(kind, seed).nemesis(FaultMix.of(seed).names()).run(seed, scenario(kind));
+        simulation(kind, seed)
+                .encodeMessages(true)
+                .nemesis(FaultMix.of(seed).names())
+                .run(seed, scenario(kind));
     }
 
     /** Runs one seed, and adds what has happened in it to {@code counts}. */

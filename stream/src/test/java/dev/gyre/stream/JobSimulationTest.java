@@ -1,10 +1,10 @@
 package dev.gyre.stream;
 
-import java.util.List;
 import dev.gyre.testsupport.EveryCommit;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
+import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
@@ -49,7 +49,9 @@ class JobSimulationTest {
     @Sweep(weight = Sweep.DEEP)
     @Slow
     void outputIsExactThroughPowerLossesAndFaultsAtTheLeader() {
-        sweep(JobRun.Kind.LINKED.onRaft().with(List.of("all", "power", "lost-writes", "leader")), Seeds.of(1, 40).pinned(279));
+        sweep(
+                JobRun.Kind.LINKED.onRaft().with(List.of("all", "power", "lost-writes", "leader")),
+                Seeds.of(1, 40).pinned(279));
     }
 
     @Test

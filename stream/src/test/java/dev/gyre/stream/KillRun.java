@@ -102,6 +102,7 @@ final class KillRun implements Scenario<JobMessage> {
         ServiceFactory<JobMessage, JobNode.Signal> factory = node -> NumbersJob.node(
                 node, NumbersJob.NARROW, CONTROL, stores, SmallLinks.byReference(LinkSettings.defaults()));
         Simulation.of(JobMessage.class, factory)
+                .encodeMessages(false) // frames may be passed by reference
                 .nodes(KillPlan.NODES)
                 .latency(Latency.exponential(Duration.ofMillis(2)))
                 .chaos(LIMIT)

@@ -2,11 +2,11 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.Event;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Service;
 import dev.gyre.core.link.LinkSettings;
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Scenario;
 import dev.gyre.core.simulation.Simulation;

@@ -2,7 +2,6 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
 import dev.gyre.core.Message;
@@ -12,6 +11,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Service;
 import dev.gyre.core.simulation.Fault;
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;

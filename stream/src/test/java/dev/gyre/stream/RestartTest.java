@@ -2,10 +2,10 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.simulation.Fault;
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.core.Timing;
@@ -131,6 +131,7 @@ class RestartTest {
                         Deployment.CLUSTER,
                         JobNodeSettings.RESTARTS));
         return Simulation.of(JobMessage.class, factory)
+                .encodeMessages(false) // frames may be passed by reference
                 .nodes(NODES.size())
                 .latency(Latency.constant(Duration.ofMillis(1)))
                 .faults(FaultPlan.NONE)

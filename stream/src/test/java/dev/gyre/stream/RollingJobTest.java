@@ -2,9 +2,9 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.simulation.Fault;
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
@@ -154,6 +154,7 @@ class RollingJobTest {
                         JobNodeSettings.RESTARTS));
         var length = Duration.ofMinutes(61);
         Simulation.of(JobMessage.class, factory)
+                .encodeMessages(false) // frames may be passed by reference
                 .nodes(1)
                 .faults(FaultPlan.NONE)
                 .chaos(length)

@@ -2,8 +2,8 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.core.Timing;
@@ -102,6 +102,7 @@ class SnapshotIntervalTest {
                         Deployment.CLUSTER,
                         JobNodeSettings.RESTARTS));
         Simulation.of(JobMessage.class, factory)
+                .encodeMessages(false) // frames may be passed by reference
                 .nodes(2)
                 .latency(Latency.constant(Duration.ofMillis(1)))
                 .faults(FaultPlan.NONE)

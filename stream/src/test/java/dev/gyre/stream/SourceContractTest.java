@@ -2,10 +2,10 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;

@@ -3,8 +3,8 @@ package dev.gyre.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.stream.ClusterJob;

@@ -1,11 +1,11 @@
 package dev.gyre.core.checker;
 
-import java.util.function.Predicate;
-import java.util.function.BiFunction;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.types.ValueWeight;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
 /**
  * The sequential specification of an object: a state machine that defines which results are legal when operations run
@@ -62,7 +62,8 @@ public interface Model<S, I, O> {
 
             @Override
             public Optional<S> step(S state, I input, Outcome<O> outcome) {
-                boolean isWrong = outcome instanceof Outcome.Ok<O> ok && !result.apply(state, input).equals(ok.value());
+                boolean isWrong = outcome instanceof Outcome.Ok<O> ok
+                        && !result.apply(state, input).equals(ok.value());
                 return isWrong ? Optional.empty() : Optional.of(next.apply(state, input));
             }
 

@@ -1,8 +1,8 @@
 package dev.gyre.core.explain;
 
-import java.util.function.Function;
-import java.util.List;
 import dev.gyre.core.history.Operation;
+import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**

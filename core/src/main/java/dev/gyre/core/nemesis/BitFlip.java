@@ -23,7 +23,8 @@ final class BitFlip implements FaultType {
     @Override
     public void aim(FaultTarget target, RandomGenerator random, Consumer<List<String>> strike) {
         var victims = target.nodes().stream()
-                .filter(id -> target.simulated(id).filter(SimulatedNode::wasCorrupted).isPresent())
+                .filter(id ->
+                        target.simulated(id).filter(SimulatedNode::wasCorrupted).isPresent())
                 .toList();
         strike.accept(draw(victims.isEmpty() ? target.nodes() : victims, random));
     }

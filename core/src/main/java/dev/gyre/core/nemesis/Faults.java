@@ -143,8 +143,8 @@ public final class Faults {
             new ProcessCrash(),
             new SlowSteps());
 
-    private static final List<FaultType> ON_REQUEST =
-            List.of(new NodeFault(KILL_WIPE, true, Faults::killAndWipe, FaultTarget::restart), new LongOutage(), new BitFlip());
+    private static final List<FaultType> ON_REQUEST = List.of(
+            new NodeFault(KILL_WIPE, true, Faults::killAndWipe, FaultTarget::restart), new LongOutage(), new BitFlip());
 
     /** The faults that a seed draws by themselves, so that they do not change which of the others it has. */
     private static final List<FaultType> FURTHER = List.of(

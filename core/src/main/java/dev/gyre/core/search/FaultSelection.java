@@ -22,8 +22,9 @@ public record FaultSelection(List<String> names) {
     public static final String WITHOUT_CRASHES = "without-crashes";
 
     /** The faults of {@link #ALL}, in the order in which they are drawn. */
-    private static final List<String> ALL_FAULTS =
-            Stream.concat(Faults.names().stream(), Faults.simulatedNames().stream()).toList();
+    private static final List<String> ALL_FAULTS = Stream.concat(
+                    Faults.names().stream(), Faults.simulatedNames().stream())
+            .toList();
 
     private static final String EXCEPT = "-";
 
@@ -136,15 +137,13 @@ public record FaultSelection(List<String> names) {
 
     /** Returns whether a fault may occur under this selection. */
     public boolean selects(String fault) {
-        return expand(List.of(fault)).contains(fault)
-                || allowed().contains(fault);
+        return expand(List.of(fault)).contains(fault) || allowed().contains(fault);
     }
 
     /** Returns the faults that a simulation may draw. To kill a node may mean to kill only its process. */
     public List<String> allowed() {
         var allowed = new LinkedHashSet<>(expand(ALL_FAULTS));
-        if (allowed.contains(Faults.KILL)
-                && !excluded().contains(Faults.KILL_PROCESS)) {
+        if (allowed.contains(Faults.KILL) && !excluded().contains(Faults.KILL_PROCESS)) {
             allowed.add(Faults.KILL_PROCESS);
         }
         return List.copyOf(allowed);
@@ -181,8 +180,7 @@ public record FaultSelection(List<String> names) {
      * for them.
      */
     public boolean mayBeGuided(boolean keepsNamed) {
-        return (!keepsNamed || named().isEmpty())
-                && allowed().stream().anyMatch(Faults::canBeGuided);
+        return (!keepsNamed || named().isEmpty()) && allowed().stream().anyMatch(Faults::canBeGuided);
     }
 
     /** Favours the faults that aim, because they cause the changes of leader in which most bugs of replication lie. */

@@ -118,8 +118,7 @@ public record World(
                 keys,
                 Math.rint(Draws.logUniform(random, 3, 60)) / 10,
                 Draws.encodesMessages(random),
-                timeLimitSeconds.isEmpty()
-                        && random.nextInt(SEEDS_PER_LONG_OUTAGE) == 1,
+                timeLimitSeconds.isEmpty() && random.nextInt(SEEDS_PER_LONG_OUTAGE) == 1,
                 false);
     }
 

@@ -1,10 +1,10 @@
 package dev.gyre.core.simulation;
 
-import java.util.Collections;
 import dev.gyre.core.simulation.AdminFault.Shutdown;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
@@ -65,7 +65,13 @@ final class AdminSwarm {
      *
      * @param isCalled whether other roles may call this one. They know only its founders, so the first of those stays a member
      */
-    static AdminPlan draw(Set<AdminKind> allowed, String role, List<String> founders, boolean isCalled, Duration chaos, RandomGenerator random) {
+    static AdminPlan draw(
+            Set<AdminKind> allowed,
+            String role,
+            List<String> founders,
+            boolean isCalled,
+            Duration chaos,
+            RandomGenerator random) {
         var kinds = new ArrayList<AdminKind>();
         for (var kind : AdminKind.values()) {
             boolean isNeeded = kind == AdminKind.GROW && founders.size() == 1;

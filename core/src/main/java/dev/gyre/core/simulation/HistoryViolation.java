@@ -1,8 +1,8 @@
 package dev.gyre.core.simulation;
 
-import java.util.function.UnaryOperator;
 import dev.gyre.core.explain.Blame;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The failure of a check of a {@link SimulatedHistory}. */
@@ -13,7 +13,12 @@ final class HistoryViolation extends AssertionError {
     private final transient List<Blame> blamed;
     private final transient List<UnaryOperator<ScenarioScript>> guesses;
 
-    HistoryViolation(String verdict, String kind, List<Blame> blamed, List<UnaryOperator<ScenarioScript>> guesses, @Nullable Throwable cause) {
+    HistoryViolation(
+            String verdict,
+            String kind,
+            List<Blame> blamed,
+            List<UnaryOperator<ScenarioScript>> guesses,
+            @Nullable Throwable cause) {
         super(verdict, cause);
         this.kind = kind;
         this.blamed = blamed;

@@ -1,7 +1,5 @@
 package dev.gyre.core.simulation;
 
-import dev.gyre.core.nemesis.Faults;
-import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
@@ -42,23 +40,14 @@ public enum Outage {
         return this == PAUSED || this == PAUSED_AND_ISOLATED;
     }
 
-    /** Returns the outages that the allowed faults permit, or just {@link #ISOLATED} if there are none. */
-    static List<Outage> within(List<String> allowed) {
-        boolean mayCrash = allowed.stream().anyMatch(Faults::mayCrash);
-        var outages = Stream.of(values())
-                .filter(it -> mayCrash || it.faultNames().allMatch(allowed::contains))
-                .toList();
-        return outages.isEmpty() ? List.of(ISOLATED) : outages;
-    }
-
     /** Returns the names of the faults of which this outage consists. */
     Stream<String> faultNames() {
         return switch (this) {
-            case ISOLATED -> Stream.of(Faults.PARTITION);
+            case ISOLATED -> Stream.of("partition");
             case MUTE, DEAF -> Stream.of("one-way");
-            case PAUSED -> Stream.of(Faults.PAUSE);
-            case PAUSED_AND_ISOLATED -> Stream.of(Faults.PAUSE, Faults.PARTITION);
-            case CRASHED -> Stream.of(Faults.KILL);
+            case PAUSED -> Stream.of("pause");
+            case PAUSED_AND_ISOLATED -> Stream.of("pause", "partition");
+            case CRASHED -> Stream.of("kill");
             case DISK_HUNG -> Stream.of("slow-disk");
         };
     }

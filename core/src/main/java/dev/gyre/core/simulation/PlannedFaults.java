@@ -1,9 +1,9 @@
 package dev.gyre.core.simulation;
 
-import java.util.Optional;
-import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.explain.Recorder;
+import dev.gyre.core.nemesis.Faults;
 import java.util.List;
+import java.util.Optional;
 
 /** Names the faults of a plan, and pairs them with their repairs, so that a report can show how long each one lasted. */
 final class PlannedFaults {

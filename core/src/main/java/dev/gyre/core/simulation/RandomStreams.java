@@ -35,11 +35,7 @@ public final class RandomStreams {
         this(seed, false, new Lineage(seed, List.of()), null);
     }
 
-    private RandomStreams(
-            long seed,
-            boolean isStable,
-            Lineage lineage,
-            @Nullable LongSupplier clock) {
+    private RandomStreams(long seed, boolean isStable, Lineage lineage, @Nullable LongSupplier clock) {
         this.seed = seed;
         this.isStable = isStable;
         this.lineage = lineage;
@@ -78,8 +74,7 @@ public final class RandomStreams {
     @SuppressWarnings("exports")
     public RandomStreams varying(Rerun repeated) {
         var branches = Stream.concat(lineage.branches().stream(), repeated.branch().stream());
-        return new RandomStreams(
-                seed, isStable, new Lineage(lineage.root(), branches.toList()), clock);
+        return new RandomStreams(seed, isStable, new Lineage(lineage.root(), branches.toList()), clock);
     }
 
     /**
@@ -115,8 +110,7 @@ public final class RandomStreams {
     public Dice dice(String purpose) {
         var time = clock;
         return isStable && time != null
-                ? stableDice.computeIfAbsent(
-                        purpose, absent -> branching(new StableDice(key(purpose), time)))
+                ? stableDice.computeIfAbsent(purpose, absent -> branching(new StableDice(key(purpose), time)))
                 : Dice.of(fork(purpose));
     }
 

@@ -49,7 +49,8 @@ record Roles(Optional<SimulatedRole<?, ?>> own, List<SimulatedRole<?, ?>> others
         return !isDescribed(caller)
                 || !isDescribed(callee)
                 || application.orElseThrow().roles().stream()
-                        .anyMatch(role -> role.name().equals(caller) && role.callees().contains(callee));
+                        .anyMatch(role ->
+                                role.name().equals(caller) && role.callees().contains(callee));
     }
 
     Stream<SimulatedRole<?, ?>> all() {
@@ -94,7 +95,8 @@ record Roles(Optional<SimulatedRole<?, ?>> own, List<SimulatedRole<?, ?>> others
 
     /** Returns whether a fault must not strike a role. An upgrade is not subject to the limits of a role. */
     boolean spares(String role, String fault) {
-        return !fault.equals(Faults.UPGRADE) && named(role).filter(it -> !it.allows(fault)).isPresent();
+        return !fault.equals(Faults.UPGRADE)
+                && named(role).filter(it -> !it.allows(fault)).isPresent();
     }
 
     /** Returns the nodes that the nemesis upgrades. */

@@ -1,9 +1,9 @@
 package dev.gyre.core.simulation;
 
-import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.explain.Rerun;
 import dev.gyre.core.harness.Lineage;
+import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.nemesis.Nemesis;
 import dev.gyre.core.search.Coverage;
 import java.util.ArrayList;

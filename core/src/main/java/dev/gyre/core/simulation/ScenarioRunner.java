@@ -1,8 +1,8 @@
 package dev.gyre.core.simulation;
 
-import dev.gyre.core.explain.Blame;
 import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.audit.Observations;
+import dev.gyre.core.explain.Blame;
 import dev.gyre.core.explain.Replayable;
 import dev.gyre.core.explain.Reporting;
 import dev.gyre.core.explain.Rerun;
@@ -33,7 +33,8 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
         this.scenario = scenario;
         var faults = simulation.faults();
         var further = faults.further(simulation.furtherFaults());
-        this.summary = SweepSummary.empty(Stream.concat(faults.allowed().stream(), further.stream()).toList());
+        this.summary = SweepSummary.empty(
+                Stream.concat(faults.allowed().stream(), further.stream()).toList());
     }
 
     @Override
@@ -153,7 +154,8 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
                 quick.follow(found.seed(), script, RunLog.plain()).signature().equals(found.signature());
         var whole = found.script();
         var smallest = budget.takeRun(whole::describeSize) && reproduces.test(whole)
-                ? Shrinker.shrink(whole, found.violation().map(HistoryViolation::guesses).orElse(List.of()), reproduces, budget)
+                ? Shrinker.shrink(
+                        whole, found.violation().map(HistoryViolation::guesses).orElse(List.of()), reproduces, budget)
                 : whole;
         var shrunk = follow(found.seed(), smallest, RunLog.plain()).following(smallest);
         return shrunk.failure()
@@ -169,8 +171,7 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
     private record Failed(ScenarioRunner<?> runner, Attempt attempt, boolean followsScript) implements Replayable {
         @Override
         public boolean fails(Rerun rerun) {
-            var streams =
-                    new RandomStreams(attempt.seed()).stable().varying(rerun);
+            var streams = new RandomStreams(attempt.seed()).stable().varying(rerun);
             var script = followsScript ? Optional.of(shared(rerun)) : Optional.<ScenarioScript>empty();
             return runner.attempt(streams, script, RunLog.of(rerun).capturingOutput())
                     .signature()

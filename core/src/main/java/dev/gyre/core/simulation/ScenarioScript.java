@@ -1,16 +1,16 @@
 package dev.gyre.core.simulation;
 
-import java.util.Set;
-import java.util.stream.IntStream;
-import java.util.function.Function;
-import java.util.ArrayList;
 import dev.gyre.core.nemesis.ScheduledFault;
 import dev.gyre.core.search.Shrinkable;
 import dev.gyre.core.simulation.RecordingRandom.Action;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -24,7 +24,12 @@ import java.util.stream.Stream;
  * @param settles false if the run ends after its chaos phase, with only the checks that hold at any time
  */
 record ScenarioScript(
-        List<Group> groups, long timeLimitNanos, List<ScheduledFault> faults, FaultPlan plan, List<Action> actions, boolean settles)
+        List<Group> groups,
+        long timeLimitNanos,
+        List<ScheduledFault> faults,
+        FaultPlan plan,
+        List<Action> actions,
+        boolean settles)
         implements Shrinkable<ScenarioScript> {
     /**
      * The nodes of one role.
@@ -75,7 +80,11 @@ record ScenarioScript(
                 groups,
                 limitNanos,
                 ScheduledFault.until(faults, limitNanos),
-                new FaultPlan(earlier), actions.stream().filter(action -> action.atNanos() <= limitNanos).toList(), settles);
+                new FaultPlan(earlier),
+                actions.stream()
+                        .filter(action -> action.atNanos() <= limitNanos)
+                        .toList(),
+                settles);
     }
 
     @Override
@@ -89,7 +98,9 @@ record ScenarioScript(
 
     /** Returns this script with only the actions at the given times. */
     ScenarioScript withActionsAt(Set<Long> times) {
-        return withActions(actions.stream().filter(action -> times.contains(action.atNanos())).toList());
+        return withActions(actions.stream()
+                .filter(action -> times.contains(action.atNanos()))
+                .toList());
     }
 
     ScenarioScript withoutSettling() {
@@ -103,10 +114,11 @@ record ScenarioScript(
     }
 
     private Part<ScenarioScript, ?> procedures(int index) {
-        return new Part<ScenarioScript, AdminPlan.Step>(script -> script.groups.get(index).procedures(), (script, steps) -> {
-            var group = script.groups.get(index);
-            return script.with(index, new Group(group.role, group.founders, Optional.of(new AdminPlan(steps))));
-        });
+        return new Part<ScenarioScript, AdminPlan.Step>(
+                script -> script.groups.get(index).procedures(), (script, steps) -> {
+                    var group = script.groups.get(index);
+                    return script.with(index, new Group(group.role, group.founders, Optional.of(new AdminPlan(steps))));
+                });
     }
 
     ScenarioScript withActions(List<Action> others) {
@@ -141,12 +153,12 @@ record ScenarioScript(
 
     @Override
     public String describeSize() {
-        int procedures = groups.stream().mapToInt(group -> group.procedures().size()).sum();
+        int procedures =
+                groups.stream().mapToInt(group -> group.procedures().size()).sum();
         boolean isAdministered = groups.stream().anyMatch(group -> group.administration.isPresent());
         return Wording.count(all(Group::founders).size(), "node") + ", "
                 + Wording.count(plan.steps().size() + faults.size(), "fault step")
-                + (isAdministered ? ", " + Wording.count(procedures, "administration step")
-                        : "")
+                + (isAdministered ? ", " + Wording.count(procedures, "administration step") : "")
                 + " and " + Wording.count(actions.size(), "client action");
     }
 }

@@ -72,12 +72,16 @@ record ScenarioWorld(
 
     private static ScenarioScript script(Simulation<?, ?> simulation, int usualNodeCount, RandomStreams streams) {
         return new ScenarioScript(
-                simulation.drawGroups(usualNodeCount, streams), simulation.chaos().toNanos(), List.of(), FaultPlan.NONE, List.of(), true);
+                simulation.drawGroups(usualNodeCount, streams),
+                simulation.chaos().toNanos(),
+                List.of(),
+                FaultPlan.NONE,
+                List.of(),
+                true);
     }
 
     /** Returns this world with a script that the run follows exactly. */
     ScenarioWorld following(ScenarioScript fixed) {
-        return new ScenarioWorld(
-                fixed, true, nemesis, intervalNanos, latency, encodesMessages, isGuided);
+        return new ScenarioWorld(fixed, true, nemesis, intervalNanos, latency, encodesMessages, isGuided);
     }
 }

@@ -37,11 +37,7 @@ final class ScriptedFaults {
      * @param known returns an id that a fault of the network may name, and throws for any other
      */
     ScriptedFaults(
-            FaultTarget target,
-            List<String> machines,
-            RunLog log,
-            RandomStreams streams,
-            UnaryOperator<String> known) {
+            FaultTarget target, List<String> machines, RunLog log, RandomStreams streams, UnaryOperator<String> known) {
         this.target = target;
         this.network = target.network();
         this.machines = machines;

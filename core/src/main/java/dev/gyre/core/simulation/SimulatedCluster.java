@@ -1,6 +1,5 @@
 package dev.gyre.core.simulation;
 
-import dev.gyre.core.simulation.ScenarioScript.Group;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.nemesis.Agenda;
 import dev.gyre.core.nemesis.ClusterActivity;
@@ -10,6 +9,7 @@ import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.nemesis.Nemesis;
 import dev.gyre.core.nemesis.ScheduledFault;
 import dev.gyre.core.search.World;
+import dev.gyre.core.simulation.ScenarioScript.Group;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -65,8 +65,7 @@ final class SimulatedCluster implements FaultTarget {
         this.outdated = new ArrayList<>(roles.upgradable());
         outdated.retainAll(machines);
         this.world = world;
-        this.targets =
-                world.isFixed() ? machines : world.script().all(Group::participants);
+        this.targets = world.isFixed() ? machines : world.script().all(Group::participants);
         this.allowed = simulation.faults().allowed();
         this.agenda = new Agenda(timeline);
         this.activity = new ClusterActivity(timeline, targets, id -> node(id).leadsSince());
@@ -105,7 +104,7 @@ final class SimulatedCluster implements FaultTarget {
         spared(Faults.REORDER).forEach(id -> network.spare(id, SimulatedNetwork.Fate.HELD));
         var founders = world.script().all(Group::founders);
         machines.stream().filter(id -> !founders.contains(id)).forEach(id -> node(id).switchOff());
-        if (world.encodesMessages()) {
+        if (world.encodesMessages() && simulation.encodesMessages()) {
             log.list("messages are encoded as JSON");
             machines.forEach(id -> node(id).encodeMessages());
         }
@@ -137,7 +136,10 @@ final class SimulatedCluster implements FaultTarget {
     }
 
     private Group group(String role) {
-        return groups.stream().filter(group -> group.role().equals(role)).findFirst().orElseThrow();
+        return groups.stream()
+                .filter(group -> group.role().equals(role))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Returns the name of a node's role, or the empty string for an added service. */
@@ -152,7 +154,8 @@ final class SimulatedCluster implements FaultTarget {
         var arguments = node(group.founders().getFirst()).identity().arguments();
         scripted.disturb();
         operatorsByRole.put(
-                group.role(), new SimulatedOperator(timeline, cluster, group.founders(), arguments, plan, log::operated));
+                group.role(),
+                new SimulatedOperator(timeline, cluster, group.founders(), arguments, plan, log::operated));
     }
 
     private <P, S> void add(Simulation.Part<P, S> part) {
@@ -193,7 +196,9 @@ final class SimulatedCluster implements FaultTarget {
     /** Returns the nodes of a role that no operator has stopped. */
     List<String> switchedOn(String role) {
         return operatorsByRole.containsKey(role)
-                ? group(role).machines().stream().filter(id -> !node(id).isSwitchedOff()).toList()
+                ? group(role).machines().stream()
+                        .filter(id -> !node(id).isSwitchedOff())
+                        .toList()
                 : group(role).founders();
     }
 
@@ -240,7 +245,10 @@ final class SimulatedCluster implements FaultTarget {
     @Override
     public List<String> spared(String fault) {
         return sparedByFault.computeIfAbsent(
-                fault, absent -> machines.stream().filter(id -> roles.spares(roleOf(id), fault)).toList());
+                fault,
+                absent -> machines.stream()
+                        .filter(id -> roles.spares(roleOf(id), fault))
+                        .toList());
     }
 
     @Override

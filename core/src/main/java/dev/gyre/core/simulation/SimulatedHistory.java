@@ -1,8 +1,5 @@
 package dev.gyre.core.simulation;
 
-import java.util.stream.Collectors;
-import java.util.function.UnaryOperator;
-import java.util.TreeSet;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
@@ -21,8 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * The operations of a scenario's clients, with their times and outcomes, and the checks of them. If such a check fails, the
@@ -32,7 +32,8 @@ import java.util.function.Function;
  * var history = run.<Request, Long>history();
  * run.every(Duration.ofMillis(50), () -> {
  *     var request = new Request(run.random().nextInt(KEYS), run.random().nextInt(2));
- *     history.record(request, client.call(run.anyNode(), request, Sum.class, TIMEOUT).map(Sum::value));
+ *     var reply = client.call(run.anyNode(), request, Sum.class, TIMEOUT);
+ *     history.record(request, reply.map(Sum::value));
  * });
  * history.checkLinearizable(COUNTER, Request::key);
  * }</pre>
@@ -53,7 +54,8 @@ public final class SimulatedHistory<I, O> {
     private final List<Long> scriptNanos = new ArrayList<>();
 
     private final Map<Integer, Integer> lastByWorker = new TreeMap<>();
-    private final Outcome<O> open = new Outcome.Unknown<>(new RpcError(ErrorCode.TIMEOUT, "the operation is still open"));
+    private final Outcome<O> open =
+            new Outcome.Unknown<>(new RpcError(ErrorCode.TIMEOUT, "the operation is still open"));
     private int processCount;
     private int checkCount;
 
@@ -79,7 +81,12 @@ public final class SimulatedHistory<I, O> {
      */
     public void record(int worker, I input, Promise<? extends O> result) {
         var last = lastByWorker.put(worker, operations.size());
-        add(last == null || operations.get(last).isUnknown() ? processCount++ : operations.get(last).process(), input, result);
+        add(
+                last == null || operations.get(last).isUnknown()
+                        ? processCount++
+                        : operations.get(last).process(),
+                input,
+                result);
     }
 
     private void add(int process, I input, Promise<? extends O> result) {
@@ -114,7 +121,8 @@ public final class SimulatedHistory<I, O> {
      * @param key returns the key of an input
      */
     public void checkLinearizable(Model<?, I, O> model, Function<? super I, ?> key) {
-        run.checkSafety(verdict(history -> PerKey.check(keyed(history, key), ofKey -> Linearizability.check(model, ofKey)), key, true));
+        run.checkSafety(verdict(
+                history -> PerKey.check(keyed(history, key), ofKey -> Linearizability.check(model, ofKey)), key, true));
     }
 
     private List<Operation<Keyed<Object, I>, O>> keyed(List<Operation<I, O>> history, Function<? super I, ?> key) {
@@ -139,7 +147,8 @@ public final class SimulatedHistory<I, O> {
         run.check(verdict(checker, input -> input instanceof Keyed<?, ?> keyed ? keyed.key() : "", false));
     }
 
-    private Runnable verdict(Function<List<Operation<I, O>>, CheckResult> checker, Function<? super I, ?> key, boolean isSafety) {
+    private Runnable verdict(
+            Function<List<Operation<I, O>>, CheckResult> checker, Function<? super I, ?> key, boolean isSafety) {
         int number = ++checkCount;
         return () -> {
             var result = checker.apply(operations());
@@ -147,7 +156,8 @@ public final class SimulatedHistory<I, O> {
             if (result.validity() == Validity.INVALID) {
                 var kind = result.kind().orElse("");
                 var named = named(result);
-                throw new HistoryViolation(result.sentence(), number + " " + kind, blame(named), guesses(named, key, isSafety), null);
+                throw new HistoryViolation(
+                        result.sentence(), number + " " + kind, blame(named), guesses(named, key, isSafety), null);
             }
         };
     }
@@ -155,7 +165,9 @@ public final class SimulatedHistory<I, O> {
     /** Returns the operations that a verdict names, except those that are merely concurrent with an impossible one. */
     private List<Operation<I, O>> named(CheckResult result) {
         int end = result.sentence().indexOf(References.CONCURRENT);
-        return References.operationsIn(end < 0 ? result.sentence() : result.sentence().substring(0, end)).stream()
+        return References.operationsIn(
+                        end < 0 ? result.sentence() : result.sentence().substring(0, end))
+                .stream()
                 .filter(index -> index < operations.size())
                 .map(operations::get)
                 .toList();
@@ -171,9 +183,11 @@ public final class SimulatedHistory<I, O> {
             try {
                 assertion.accept(operation);
             } catch (AssertionError e) {
-                var verdict = describe(operation) + ": " + Objects.toString(e.getMessage(), "it fails a check").strip();
+                var verdict = describe(operation) + ": "
+                        + Objects.toString(e.getMessage(), "it fails a check").strip();
                 var named = List.of(operation);
-                throw new HistoryViolation(verdict, Integer.toString(number), blame(named), guesses(named, input -> "", false), e);
+                throw new HistoryViolation(
+                        verdict, Integer.toString(number), blame(named), guesses(named, input -> "", false), e);
             }
         }));
     }
@@ -187,7 +201,8 @@ public final class SimulatedHistory<I, O> {
      * Returns what a verdict suggests for shrinking: the run can end with the operations that it names, and needs only those on
      * their keys, or even only themselves. A large system is too slow to find that out by bisection.
      */
-    private List<UnaryOperator<ScenarioScript>> guesses(List<Operation<I, O>> named, Function<? super I, ?> key, boolean isSafety) {
+    private List<UnaryOperator<ScenarioScript>> guesses(
+            List<Operation<I, O>> named, Function<? super I, ?> key, boolean isSafety) {
         var guesses = new ArrayList<UnaryOperator<ScenarioScript>>();
         if (isSafety) {
             guesses.add(ScenarioScript::withoutSettling);
@@ -195,11 +210,15 @@ public final class SimulatedHistory<I, O> {
         named.stream()
                 .mapToLong(it -> scriptNanos.get(it.index()) + it.completedNanos() - it.invokedNanos() + 1)
                 .max()
-                .ifPresent(endNanos -> guesses.add(script -> script.until(Math.min(endNanos, script.timeLimitNanos()))));
+                .ifPresent(
+                        endNanos -> guesses.add(script -> script.until(Math.min(endNanos, script.timeLimitNanos()))));
         var keys = named.stream().<Object>map(it -> key.apply(it.input())).toList();
-        var related = operations.stream().filter(it -> keys.contains(key.apply(it.input()))).toList();
+        var related = operations.stream()
+                .filter(it -> keys.contains(key.apply(it.input())))
+                .toList();
         for (var kept : List.of(related, named)) {
-            var times = kept.stream().map(it -> scriptNanos.get(it.index())).collect(Collectors.toCollection(TreeSet::new));
+            var times =
+                    kept.stream().map(it -> scriptNanos.get(it.index())).collect(Collectors.toCollection(TreeSet::new));
             guesses.add(script -> script.withActionsAt(times));
         }
         return guesses;

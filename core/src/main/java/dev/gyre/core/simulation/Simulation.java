@@ -1,10 +1,5 @@
 package dev.gyre.core.simulation;
 
-import dev.gyre.core.simulation.ScenarioScript.Group;
-import java.util.random.RandomGenerator;
-import java.util.TreeSet;
-import java.util.TreeMap;
-import java.util.Map;
 import dev.gyre.core.Internal;
 import dev.gyre.core.ProblemCode;
 import dev.gyre.core.ServiceFactory;
@@ -24,16 +19,21 @@ import dev.gyre.core.search.PassReport;
 import dev.gyre.core.search.Subject;
 import dev.gyre.core.search.Sweep;
 import dev.gyre.core.search.Trial;
+import dev.gyre.core.simulation.ScenarioScript.Group;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -106,12 +106,13 @@ public final class Simulation<M, S> {
     private boolean healsMajorityFirst;
     private FaultSelection faults = FaultSelection.parse(FaultSelection.ALL);
     private Optional<FaultPlan> plan = Optional.empty();
-    
+
     /** The operators by the name of their role, which is empty for the simulation's own. */
     private final Map<String, Procedures> operators = new TreeMap<>();
 
     private boolean takesEarlySnapshots = true;
     private boolean checksReplicas = true;
+    private boolean encodesMessages = true;
     private List<Long> seeds = LongStream.rangeClosed(1, 100).boxed().toList();
     private Duration budget = Duration.ZERO;
     private boolean isReplay;
@@ -405,7 +406,7 @@ public final class Simulation<M, S> {
      * @since 0.6.0
      */
     public Simulation<M, S> administration(String role, AdminPlan newPlan) {
-        operators.put(role, new Procedures(Set.of(), Optional.of(newPlan)));
+        operators.put(role, new Procedures(new TreeSet<>(), Optional.of(newPlan)));
         return this;
     }
 
@@ -424,6 +425,17 @@ public final class Simulation<M, S> {
      */
     public Simulation<M, S> compareReplicas(boolean isEnabled) {
         checksReplicas = isEnabled;
+        return this;
+    }
+
+    /**
+     * Sets whether some seeds encode the messages between nodes as JSON and decode them again, as processes do. They do by
+     * default. Turn this off only for nodes that always share a JVM.
+     *
+     * @since 0.6.0
+     */
+    public Simulation<M, S> encodeMessages(boolean isEnabled) {
+        encodesMessages = isEnabled;
         return this;
     }
 
@@ -680,6 +692,7 @@ public final class Simulation<M, S> {
         other.operators.putAll(operators);
         other.takesEarlySnapshots = takesEarlySnapshots;
         other.checksReplicas = checksReplicas;
+        other.encodesMessages = encodesMessages;
         other.seeds = seeds;
         other.budget = budget;
         other.isReplay = isReplay;
@@ -723,7 +736,8 @@ public final class Simulation<M, S> {
         for (var group : groups.subList(1, groups.size())) {
             var role = roles.named(group.role()).orElseThrow();
             var peers = role.givenPeers().or(() -> Optional.of(role.nodeIds()));
-            group.machines().forEach(id ->
+            group.machines()
+                    .forEach(id ->
                             parts.add(new Part<>(id, role.name(), role.firstVersion(), role.nodeArguments(), peers)));
         }
         var version = new SimulatedRole.Version<>(payloads, factory);
@@ -749,9 +763,14 @@ public final class Simulation<M, S> {
         return plan;
     }
 
-    /** Returns the outages that a single node may suffer. */
+    /** Returns the outages of a single node that the faults permit, or just an isolation if there are none. */
     List<Outage> outages() {
-        return Outage.within(faults.allowed());
+        var allowed = faults.allowed();
+        boolean mayCrash = allowed.stream().anyMatch(Faults::mayCrash);
+        var outages = Stream.of(Outage.values())
+                .filter(it -> mayCrash || it.faultNames().allMatch(allowed::contains))
+                .toList();
+        return outages.isEmpty() ? List.of(Outage.ISOLATED) : outages;
     }
 
     /** Returns the faults that apply to this simulation, among those that a seed draws by themselves. */
@@ -767,17 +786,19 @@ public final class Simulation<M, S> {
      * requests reaching every running node.
      */
     boolean exposesAllClients() {
-        return !roles.isEmpty()
-                || faults().named().contains(Faults.CLIENTS);
+        return !roles.isEmpty() || faults().named().contains(Faults.CLIENTS);
     }
 
     /** Returns the nodes of each role with the plan of its operator, beginning with the simulation's own. */
     List<Group> drawGroups(int usualNodeCount, RandomStreams streams) {
         for (var name : operators.keySet()) {
-            var role = roles.named(name).filter(it -> !it.isStub() && (roles.isOwn(it) || it.givenPeers().isEmpty()));
+            var role = roles.named(name)
+                    .filter(it ->
+                            !it.isStub() && (roles.isOwn(it) || it.givenPeers().isEmpty()));
             if (!name.isEmpty() && role.isEmpty()) {
-                throw new IllegalArgumentException("administration needs a role that is a cluster of its own and no stub, but "
-                        + name + " is none; the roles are " + roles.all().toList());
+                throw new IllegalArgumentException(
+                        "administration needs a role that is a cluster of its own and no stub, but " + name
+                                + " is none; the roles are " + roles.all().toList());
             }
         }
         var groups = new ArrayList<Group>();
@@ -786,13 +807,17 @@ public final class Simulation<M, S> {
         groups.add(drawGroup(roles.ownName(), founders, own, streams.fork("swarm administration")));
         for (var role : roles.others()) {
             var procedures = Optional.ofNullable(operators.get(role.name()));
-            groups.add(drawGroup(role.name(), role.nodeIds(), procedures, streams.fork("administration of " + role.name())));
+            groups.add(drawGroup(
+                    role.name(), role.nodeIds(), procedures, streams.fork("administration of " + role.name())));
         }
         return groups;
     }
 
-    private Group drawGroup(String role, List<String> founders, Optional<Procedures> procedures, RandomGenerator random) {
-        boolean isCalled = roles.all().anyMatch(other -> !other.name().equals(role) && !other.isStub() && roles.mayCall(other.name(), role))
+    private Group drawGroup(
+            String role, List<String> founders, Optional<Procedures> procedures, RandomGenerator random) {
+        boolean isCalled = roles.all()
+                        .anyMatch(other ->
+                                !other.name().equals(role) && !other.isStub() && roles.mayCall(other.name(), role))
                 || !role.equals(roles.ownName());
         var drawn = procedures.flatMap(it -> it.kinds.isEmpty()
                 ? it.plan
@@ -802,6 +827,10 @@ public final class Simulation<M, S> {
 
     boolean takesEarlySnapshots() {
         return takesEarlySnapshots;
+    }
+
+    boolean encodesMessages() {
+        return encodesMessages;
     }
 
     boolean checksReplicas() {
@@ -861,7 +890,8 @@ public final class Simulation<M, S> {
      * @throws SimulationFailure if the run fails
      */
     public Report run(long seed, Scenario<M> scenario) {
-        return reportOf(new ScenarioRunner<>(this, scenario).attempt(new RandomStreams(seed), Optional.empty(), RunLog.plain()));
+        return reportOf(new ScenarioRunner<>(this, scenario)
+                .attempt(new RandomStreams(seed), Optional.empty(), RunLog.plain()));
     }
 
     /**
@@ -910,7 +940,8 @@ public final class Simulation<M, S> {
     public void test(SimulatedWorkload workload) {
         refuseForWorkload(plan.isPresent(), "a FaultPlan", "use nemesis");
         refuseForWorkload(
-                operators.values().stream().anyMatch(it -> it.plan.isPresent() || !it.kinds.isEmpty()), "administration",
+                operators.values().stream().anyMatch(it -> it.plan.isPresent() || !it.kinds.isEmpty()),
+                "administration",
                 "add membership and wipe to the nemesis");
         refuseForWorkload(!services.isEmpty(), "with", "remove it, since Maelstrom's services are always present");
         refuseForWorkload(
@@ -919,8 +950,8 @@ public final class Simulation<M, S> {
                 "describe the roles with an Application alone, or write a scenario");
         refuseForWorkload(!linkLatencies.isEmpty(), "the latency of a link", "write a scenario");
         refuseForWorkload(
-                !takesEarlySnapshots || !checksReplicas || !summaryListeners.isEmpty(),
-                "earlySnapshots, compareReplicas or onSummary",
+                !takesEarlySnapshots || !checksReplicas || !encodesMessages || !summaryListeners.isEmpty(),
+                "earlySnapshots, compareReplicas, encodeMessages or onSummary",
                 "write a scenario");
         var phases = new ClusterSpec.Phases(chaos, settle, recoveryLimit, healsMajorityFirst);
         var cluster = new ClusterSpec<>(
@@ -950,8 +981,7 @@ public final class Simulation<M, S> {
 
     private <T extends Trial> void sweep(List<Long> all, Subject<T> subject, boolean shrinks) {
         atLeast(1, all.size(), "the number of seeds");
-        var exported =
-                all.subList(0, transcription.isPresent() ? Math.min(all.size(), SecondJvm.SEEDS) : 0);
+        var exported = all.subList(0, transcription.isPresent() ? Math.min(all.size(), SecondJvm.SEEDS) : 0);
         int count = transcription.filter(Transcription::endsSweep).isPresent() ? exported.size() : all.size();
         boolean goesOn = budget.isPositive()
                 && !isReplay
@@ -961,7 +991,8 @@ public final class Simulation<M, S> {
                 (seed, purpose) -> subject.run(
                         seed,
                         purpose != Sweep.Purpose.SINGLE || exported.contains(seed),
-                        goesOn, isReplay && purpose != Sweep.Purpose.SECOND),
+                        goesOn,
+                        isReplay && purpose != Sweep.Purpose.SECOND),
                 index -> index < count ? all.get(index) : lastSeed + 1 + index - count,
                 new Sweep.Length(count, goesOn ? Integer.MAX_VALUE : count, budget.toNanos()),
                 isReplay || goesOn || all.size() > 1 ? repeatEvery : 0);

@@ -112,7 +112,9 @@ public final class SimulationRun<M> {
 
     /** Returns the steps of administration that have been completed so far, role by role, in the order of their completion. */
     public List<AdminPlan.Step> administered() {
-        return cluster.operators().stream().flatMap(operator -> operator.completed().stream()).toList();
+        return cluster.operators().stream()
+                .flatMap(operator -> operator.completed().stream())
+                .toList();
     }
 
     /**
@@ -179,7 +181,8 @@ public final class SimulationRun<M> {
      * @since 0.5.0
      */
     public String anyNode(SimulatedRole<?, ?> role) {
-        return Draws.oneOf(random, cluster.switchedOn(simulation.roles().find(role).name()));
+        return Draws.oneOf(
+                random, cluster.switchedOn(simulation.roles().find(role).name()));
     }
 
     /**

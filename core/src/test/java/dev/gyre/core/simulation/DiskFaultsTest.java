@@ -118,7 +118,8 @@ class DiskFaultsTest {
 
     @Test
     void nemesisFlipsBitsOfOneNodeOnly() {
-        var idle = Simulation.<Msg, Void>of(Msg.class, node -> (event, network) -> {}).nemesis("flipped-bit");
+        var idle = Simulation.<Msg, Void>of(Msg.class, node -> (event, network) -> {})
+                .nemesis("flipped-bit");
         var victims = new TreeSet<String>();
         for (int seed = 1; seed <= 10; seed++) {
             var nodes = new ScenarioRunner<>(idle, run -> {})

@@ -94,8 +94,7 @@ class PendingWorkTest {
     void endlessLoopOfServedRequestsFailsTheRun() {
         Scenario<Msg> watching = run -> run.whenSettled(() -> pingForEver(run));
 
-        assertThatThrownBy(() -> answering().run(1, watching))
-                .hasMessageContaining("the final requests do not end");
+        assertThatThrownBy(() -> answering().run(1, watching)).hasMessageContaining("the final requests do not end");
     }
 
     @Test

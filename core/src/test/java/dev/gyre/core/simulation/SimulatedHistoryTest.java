@@ -37,7 +37,8 @@ class SimulatedHistoryTest {
         return node -> {
             var sums = new TreeMap<Integer, Long>();
             return (event, network) -> {
-                if (event instanceof Event.Received<Msg, Void>(var message) && message.payload() instanceof Request it) {
+                if (event instanceof Event.Received<Msg, Void>(var message)
+                        && message.payload() instanceof Request it) {
                     network.reply(message, new Sum(sums.merge(it.key(), it.delta(), Long::sum)));
                 }
             };
@@ -49,7 +50,8 @@ class SimulatedHistoryTest {
         return node -> {
             var seen = new TreeMap<Integer, Sum>();
             return (event, network) -> {
-                if (event instanceof Event.Received<Msg, Void>(var message) && message.payload() instanceof Request it) {
+                if (event instanceof Event.Received<Msg, Void>(var message)
+                        && message.payload() instanceof Request it) {
                     if (caches && it.isRead() && seen.containsKey(it.key())) {
                         network.reply(message, seen.get(it.key()));
                     } else {
@@ -64,7 +66,8 @@ class SimulatedHistoryTest {
     }
 
     private static Simulation<Msg, Void> system(boolean caches) {
-        return Simulation.of(SimulatedRole.of("gateway", Msg.class, gateway(caches)).nodes(2))
+        return Simulation.of(
+                        SimulatedRole.of("gateway", Msg.class, gateway(caches)).nodes(2))
                 .with(SimulatedRole.stub("store", Msg.class, store()))
                 .chaos(Duration.ofSeconds(5));
     }
@@ -74,14 +77,16 @@ class SimulatedHistoryTest {
         var history = run.<Request, Long>history();
         run.every(Duration.ofMillis(50), () -> {
             var request = new Request(run.random().nextInt(KEYS), run.random().nextInt(2));
-            history.record(request, client.call(run.anyNode(), request, Sum.class, TIMEOUT).map(Sum::value));
+            var reply = client.call(run.anyNode(), request, Sum.class, TIMEOUT);
+            history.record(request, reply.map(Sum::value));
         });
         history.checkLinearizable(COUNTER, Request::key);
     }
 
+    /** Returns the last of the marked steps, which is where the run has failed. */
     private static String markedStep(Throwable failure) {
-        var lines = failure.getMessage().lines().dropWhile(line -> !line.contains("►"));
-        return String.join("\n", lines.limit(4).toList());
+        var report = failure.getMessage();
+        return report.substring(report.lastIndexOf('►'));
     }
 
     @Test
@@ -101,7 +106,9 @@ class SimulatedHistoryTest {
                 var node = "gateway" + i % 2;
                 run.after(
                         TIMEOUT.multipliedBy(i),
-                        () -> history.record(request, client.call(node, request, Sum.class, TIMEOUT).map(Sum::value)));
+                        () -> history.record(
+                                request,
+                                client.call(node, request, Sum.class, TIMEOUT).map(Sum::value)));
             }
             history.checkLinearizable(COUNTER);
         };
@@ -133,30 +140,33 @@ class SimulatedHistoryTest {
 
     @Test
     void workerContinuesAsANewProcessAfterAnOpenOrUnknownOperation() {
-        system(false).faults(FaultPlan.NONE.with(Duration.ZERO, new Fault.Pause("gateway1"))).run(1, run -> {
-            var client = run.client();
-            var history = run.<String, Msg>history();
-            var nodes = List.of("gateway0", "gateway1", "gateway0", "gateway0");
-            for (int i = 0; i < nodes.size(); i++) {
-                var node = nodes.get(i);
-                run.after(
-                        TIMEOUT.multipliedBy(i + 1),
-                        () -> history.record(9, node, client.call(node, new Request(0, 1), TIMEOUT.dividedBy(2))));
-            }
-            run.check(() -> {
-                history.record(9, "open", client.call("gateway0", new Request(0, 1), TIMEOUT));
-                history.record(9, "next", client.call("gateway0", new Request(0, 1), TIMEOUT));
-                assertThat(history.operations())
-                        .extracting(Operation::process, Operation::isOk)
-                        .containsExactly(
-                                tuple(0, true),
-                                tuple(0, false),
-                                tuple(1, true),
-                                tuple(1, true),
-                                tuple(1, false),
-                                tuple(2, false));
-            });
-        });
+        system(false)
+                .faults(FaultPlan.NONE.with(Duration.ZERO, new Fault.Pause("gateway1")))
+                .run(1, run -> {
+                    var client = run.client();
+                    var history = run.<String, Msg>history();
+                    var nodes = List.of("gateway0", "gateway1", "gateway0", "gateway0");
+                    for (int i = 0; i < nodes.size(); i++) {
+                        var node = nodes.get(i);
+                        run.after(
+                                TIMEOUT.multipliedBy(i + 1),
+                                () -> history.record(
+                                        9, node, client.call(node, new Request(0, 1), TIMEOUT.dividedBy(2))));
+                    }
+                    run.check(() -> {
+                        history.record(9, "open", client.call("gateway0", new Request(0, 1), TIMEOUT));
+                        history.record(9, "next", client.call("gateway0", new Request(0, 1), TIMEOUT));
+                        assertThat(history.operations())
+                                .extracting(Operation::process, Operation::isOk)
+                                .containsExactly(
+                                        tuple(0, true),
+                                        tuple(0, false),
+                                        tuple(1, true),
+                                        tuple(1, true),
+                                        tuple(1, false),
+                                        tuple(2, false));
+                    });
+                });
     }
 
     @Test

@@ -201,7 +201,7 @@ class SimulatedOperatorTest {
 
     @Test
     void aFailureIsShrunkToTheAdministrationThatCausesIt() {
-        var simulation = cluster().nemesis("without-crashes").administration(AdminKind.ALL);
+        var simulation = cluster().nodes(3).nemesis("without-crashes").administration(AdminKind.ALL);
 
         assertThatThrownBy(() -> simulation.test(run -> {
                     found(run);

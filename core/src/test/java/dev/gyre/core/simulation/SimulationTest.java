@@ -163,7 +163,7 @@ class SimulationTest {
     @Test
     void hashIsTheSameOnEveryJdk() {
         var report = cluster(GossipSet::right).run(42, SimulationTest::nothingAcknowledgedIsLost);
-        assertThat(Long.toHexString(report.hash())).isEqualTo("e2b7ac6c6e5023f1");
+        assertThat(Long.toHexString(report.hash())).isEqualTo("6924de330983b483");
     }
 
     @Test
@@ -177,7 +177,7 @@ class SimulationTest {
         });
         assertThatThrownBy(() -> simulation.faults(FaultPlan.NONE).verify(1, run -> {}))
                 .isInstanceOf(SimulationFailure.class)
-                .hasMessage("seed 1 is not deterministic: event 0 is \"0.500000 s: sent n0 -> n1 gossip\" in one run"
+                .hasMessage("seed 1 is not deterministic: event 1 is \"0.500000 s: sent n0 -> n1 gossip\" in one run"
                         + " and \"0.000000 s: sent n1 -> n0 gossip\" in the next");
     }
 
@@ -287,8 +287,10 @@ class SimulationTest {
     @Test
     void payloadThatIsChangedAfterItWasSentIsNamed() {
         sharing(List::copyOf).run(1, run -> callBothNodes(run, new ArrayList<>()));
+        // A seed that encodes messages sends the payload as it was.
         for (var live : List.<UnaryOperator<List<String>>>of(seen -> seen, Collections::unmodifiableList)) {
-            assertThatThrownBy(() -> sharing(live).run(1, run -> callBothNodes(run, new ArrayList<>())))
+            assertThatThrownBy(() ->
+                            sharing(live).encodeMessages(false).run(1, run -> callBothNodes(run, new ArrayList<>())))
                     .isInstanceOf(SimulationFailure.class)
                     .hasMessageContaining("\"seen\" of the payload " + Hello.ReadOk.class.getName()
                             + " was changed after it was sent")

@@ -8,7 +8,6 @@ import static dev.gyre.core.simulation.Probed.silent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.function.Supplier;
 import dev.gyre.core.Event;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.SimulationHooks;
@@ -23,6 +22,7 @@ import java.util.SequencedMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -35,8 +35,9 @@ class TimedFaultsTest {
     @Test
     void simulationHasAllFaultsByDefault() {
         var summaries = new ArrayList<SweepSummary>();
-        Supplier<Simulation<Msg, String>> idle = () -> Simulation.<Msg, String>of(Msg.class, node -> (event, network) -> {})
-                .onSummary(summaries::add);
+        Supplier<Simulation<Msg, String>> idle =
+                () -> Simulation.<Msg, String>of(Msg.class, node -> (event, network) -> {})
+                        .onSummary(summaries::add);
 
         idle.get().sweep(1, 40, run -> {});
         idle.get().nemesis("all").sweep(1, 40, run -> {});
@@ -52,9 +53,8 @@ class TimedFaultsTest {
         var simulation = cluster(
                 node -> message -> assertThat(node.wallClockNanos()).isGreaterThan(SkewedClock.START_OF_RUN_NANOS));
 
-        assertThatThrownBy(() -> simulation
-                        .nemesis("all")
-                        .test(run -> run.every(SECOND, () -> ping(run, "n0", SECOND))))
+        assertThatThrownBy(() ->
+                        simulation.nemesis("all").test(run -> run.every(SECOND, () -> ping(run, "n0", SECOND))))
                 .hasMessageContainingAll("1 fault step and 1 client action", "wall-clock");
     }
 

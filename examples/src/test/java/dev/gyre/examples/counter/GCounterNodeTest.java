@@ -129,9 +129,7 @@ final class GCounterNodeTest {
     @Test
     @Sweep
     void everythingIsCountedUnderEveryFaultButCrashes() {
-        cluster()
-                .nemesis("without-crashes")
-                .sweep(SEEDS.first(), SEEDS.count(), GCounterNodeTest::everythingIsCounted);
+        cluster().nemesis("without-crashes").sweep(SEEDS.first(), SEEDS.count(), GCounterNodeTest::everythingIsCounted);
     }
 
     @Test

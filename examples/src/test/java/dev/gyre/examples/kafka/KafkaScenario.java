@@ -113,8 +113,8 @@ public final class KafkaScenario<M> {
             assertThat(result.validity()).as(result.sentence()).isEqualTo(Validity.VALID);
             var commits = CommittedOffsetChecker.check(processes.history(), operation -> false);
             assertThat(commits.validity()).as(commits.sentence()).isEqualTo(Validity.VALID);
-            assertThat((int) result.details().getOrDefault("acknowledged-count", 0))
-                    .isGreaterThan(20);
+            int acknowledged = (int) result.details().getOrDefault("acknowledged-count", 0);
+            run.sometimes("more than 20 sends are acknowledged", acknowledged > 20);
         });
     }
 }

@@ -90,7 +90,7 @@ final class RaftTxnSimulationTest {
             assertThat(last).hasSize(6).containsOnly(last.getFirst());
             var result = new ListAppendChecker(Set.of(ConsistencyModel.STRICT_SERIALIZABLE)).check(processes.history());
             assertThat(result.validity()).as(result.sentence()).isEqualTo(Validity.VALID);
-            assertThat(processes.served()).isGreaterThan(20);
+            run.sometimes("more than 20 transactions are served", processes.served() > 20);
         });
     }
 

@@ -122,10 +122,13 @@ final class TxnRwRegisterSimulationTest {
     @Sweep
     @EveryCommit
     void everyTransactionIsServedWhateverTheNetworkDoes() {
-        cluster().nemesis("partition", "one-way", "slow", "clog", "loss", "duplicate").sweep(SEEDS.first(), SEEDS.count(), run -> {
-            var processes = transactions(run);
-            run.check(() ->
-                    assertThat(processes.history()).hasSizeGreaterThan(500).allMatch(Operation::isOk));
-        });
+        cluster()
+                .nemesis("partition", "one-way", "slow", "clog", "loss", "duplicate")
+                .sweep(SEEDS.first(), SEEDS.count(), run -> {
+                    var processes = transactions(run);
+                    run.check(() -> assertThat(processes.history())
+                            .hasSizeGreaterThan(500)
+                            .allMatch(Operation::isOk));
+                });
     }
 }

@@ -64,7 +64,6 @@ final class ReplayCommand extends Subcommand {
                         + arguments.command() + "; reproduce the failure with maelstrom simulate");
             }
         }
-        ReplayFlagsCodec.checkRelease(arguments, folder, console);
         console.note("replaying " + quoted(folder) + ": maelstrom " + arguments.command() + " "
                 + String.join(" ", arguments.flags())
                 + (arguments.nodeArguments().isEmpty() ? "" : " -- " + String.join(" ", arguments.nodeArguments())));
@@ -76,17 +75,20 @@ final class ReplayCommand extends Subcommand {
     }
 
     private TestRunner.Report replay(RunArguments arguments, Path folder) throws IOException, InterruptedException {
+        var notice = ReplayFlagsCodec.releaseNotice(arguments, folder);
         return switch (arguments.command()) {
             case "simulate" -> {
                 var simulate = new SimulateCommand(console, store, arguments.nodeArguments());
                 var report = ReplayFlagsCodec.parse(simulate, arguments, folder)
                         .replay(logs, folder, stopAt == null ? 0 : stopAt);
+                notice.ifPresent(console::print);
                 console.print(compare(folder, report));
                 yield report;
             }
             case "test" -> {
                 var test = new TestCommand(console, store, arguments.nodeArguments());
                 var report = ReplayFlagsCodec.parse(test, arguments, folder).replay(logs);
+                notice.ifPresent(console::print);
                 console.print("The seed determined the operations and faults, but not the scheduling of the"
                         + " processes. " + verdicts(folder, report));
                 yield report;

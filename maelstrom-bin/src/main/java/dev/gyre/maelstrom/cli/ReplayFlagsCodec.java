@@ -1,12 +1,13 @@
 package dev.gyre.maelstrom.cli;
 
-import dev.gyre.workloads.shrink.ScriptFile;
-import java.nio.file.Files;
 import dev.gyre.maelstrom.store.RunArguments;
+import dev.gyre.workloads.shrink.ScriptFile;
 import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -97,20 +98,20 @@ final class ReplayFlagsCodec {
     }
 
     /**
-     * Prepares to repeat a stored run. What a seed draws differs between releases, so a simulated run of another release can
+     * Returns the notice for repeating a run of another release. What a seed draws differs between releases, so a simulated run of another release can
      * be repeated only from its script, and then not exactly.
      *
      * @throws UsageError if it has no script
      */
-    static void checkRelease(RunArguments arguments, Path folder, Console console) {
+    static Optional<String> releaseNotice(RunArguments arguments, Path folder) {
         if (arguments.release().equals(Version.read())) {
-            return;
+            return Optional.empty();
         }
         var stored = "Release " + arguments.release() + " stored this run, and this is " + Version.read() + ". ";
         if (!arguments.command().equals("simulate")) {
-            console.print(stored + "The seed may select other operations and faults now.");
+            return Optional.of(stored + "The seed may select other operations and faults now.");
         } else if (Files.exists(folder.resolve(ScriptFile.NAME))) {
-            console.print(stored + "The operations and faults are those of its script, but delays and other random"
+            return Optional.of(stored + "The operations and faults are those of its script, but delays and other random"
                     + " choices differ, and so may the verdict.");
         } else {
             throw new UsageError(stored + "A seed replays only in its own release. Use that release, check the stored"

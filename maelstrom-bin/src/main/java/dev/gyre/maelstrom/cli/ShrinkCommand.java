@@ -42,7 +42,7 @@ final class ShrinkCommand extends Subcommand {
                     + ", which cannot be repeated exactly; reproduce the failure with maelstrom"
                     + " simulate, and shrink that run");
         }
-        ReplayFlagsCodec.checkRelease(arguments, folder, console);
+        ReplayFlagsCodec.releaseNotice(arguments, folder).ifPresent(console::print);
         var simulate = new SimulateCommand(console, store, arguments.nodeArguments());
         var parsed = ReplayFlagsCodec.parse(simulate, arguments, folder);
         return console.withProgress(() -> parsed.shrink(folder, shrinking));

@@ -129,13 +129,13 @@ class ReplayTest extends CommandLineTest {
             {"command":"test","flags":[1]}                | "flags" must contain only strings
             {"command":"test","flags":["--bins","x"]}     | contains flags that this version does not support
             {"command":"test","flags":["--bin","/nowhere/x"]} | --bin /nowhere/x:
-            {"command":"simulate","flags":["--bin","echos"]}  | Did you mean echo?
+            {"release":"THIS","command":"simulate","flags":["--bin","echos"]}  | Did you mean echo?
             """)
     void runThatCannotBeReadIsOneLineThatSaysWhatToDo(String text, String problem) throws Exception {
         var stored = folder().resolve("stored");
         if (!text.equals("-")) {
             Files.createDirectory(stored);
-            Files.writeString(stored.resolve("run.json"), text);
+            Files.writeString(stored.resolve("run.json"), text.replace("THIS", Version.read()));
         }
 
         assertThat(command("replay FOLDER/stored")).isEqualTo(254);

@@ -213,7 +213,6 @@ class SimulatedWorldsTest extends CommandLineTest {
     private static RunPlan plan(long seed, String... arguments) {
         var flags = new TestFlags();
         new CommandLine(flags).parseArgs(arguments);
-        return flags.simulated("node", new UserNodeClassFlags(), seed, true)
-                .plan();
+        return flags.simulated("node", new UserNodeClassFlags(), seed, true).plan();
     }
 }

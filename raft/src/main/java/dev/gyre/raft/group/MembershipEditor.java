@@ -1,6 +1,5 @@
 package dev.gyre.raft.group;
 
-import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
@@ -8,6 +7,7 @@ import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Storage;
+import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.RoleName;

@@ -3,7 +3,6 @@ package dev.gyre.raft.replicated;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
@@ -12,6 +11,7 @@ import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.core.json.JsonRecords;
 import dev.gyre.core.simulation.Fault;
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.SimulatedClient;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;

@@ -2,8 +2,8 @@ package dev.gyre.raft.replicated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Simulation;

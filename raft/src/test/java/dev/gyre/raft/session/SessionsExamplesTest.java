@@ -3,7 +3,6 @@ package dev.gyre.raft.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
 import dev.gyre.core.Network;
@@ -14,6 +13,7 @@ import dev.gyre.core.Request;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.core.simulation.Fault;
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.raft.RaftEvent;
@@ -204,17 +204,21 @@ class SessionsExamplesTest {
 
     /** Opens a session, leaves it unused for twice its idle timeout, and checks the outcome of its first request. */
     private static void afterTwoIdleMinutes(Consumer<SimulationRun<Msg>> meanwhile, Consumer<Outcome<Msg>> check) {
-        counters().nodes(3).faults(FaultPlan.NONE).chaos(TWO_MINUTES.plusSeconds(30)).run(1, run -> {
-            var result = new Promise<Msg>();
-            retry(run, new Msg.Register(), reply -> {
-                meanwhile.accept(run);
-                var add = new Msg.Add(new SessionRequest(((Msg.Registered) reply).session(), 1, 0), 5);
-                run.after(
-                        TWO_MINUTES.plusSeconds(15),
-                        () -> run.client().call("n0", add, TIMEOUT).whenDone(result::complete));
-            });
-            run.check(() -> check.accept(result.outcome()));
-        });
+        counters()
+                .nodes(3)
+                .faults(FaultPlan.NONE)
+                .chaos(TWO_MINUTES.plusSeconds(30))
+                .run(1, run -> {
+                    var result = new Promise<Msg>();
+                    retry(run, new Msg.Register(), reply -> {
+                        meanwhile.accept(run);
+                        var add = new Msg.Add(new SessionRequest(((Msg.Registered) reply).session(), 1, 0), 5);
+                        run.after(
+                                TWO_MINUTES.plusSeconds(15),
+                                () -> run.client().call("n0", add, TIMEOUT).whenDone(result::complete));
+                    });
+                    run.check(() -> check.accept(result.outcome()));
+                });
     }
 
     @Test

@@ -234,6 +234,7 @@ public final class JobKit<T> {
 
     /** Returns a simulation of three nodes. {@link #test} replaces its service. */
     private static Simulation<JobMessage, Void> cluster() {
-        return Simulation.<JobMessage, Void>of(JobMessage.class, node -> (event, network) -> {}).nodes(3);
+        return Simulation.<JobMessage, Void>of(JobMessage.class, node -> (event, network) -> {})
+                .nodes(3);
     }
 }

@@ -1,6 +1,5 @@
 package dev.gyre.stream.checkpoint;
 
-import java.util.List;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.ServiceFactory;
@@ -14,6 +13,7 @@ import dev.gyre.stream.Job;
 import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.node.JobControl;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -40,12 +40,7 @@ final class BucketCluster {
 
     /** Runs a cluster on a thread of its own, so that a step of one cluster's script can run another. */
     static BucketCluster run(
-            Job job,
-            long seed,
-            List<String> faults,
-            Duration chaos,
-            Duration settle,
-            Consumer<BucketCluster> script) {
+            Job job, long seed, List<String> faults, Duration chaos, Duration settle, Consumer<BucketCluster> script) {
         var cluster = new BucketCluster(job);
         ServiceFactory<Nothing, Void> factory = node -> {
             ClusterJob.embed(node, RaftGroups.embed(node), cluster.job, SETTINGS);
@@ -53,7 +48,8 @@ final class BucketCluster {
         };
         var simulation = Simulation.of(Nothing.class, factory)
                 .latency(Latency.exponential(Duration.ofMillis(2)))
-                .nodes(3).nemesis(faults.toArray(String[]::new))
+                .nodes(3)
+                .nemesis(faults.toArray(String[]::new))
                 .chaos(chaos)
                 .settle(settle);
         CompletableFuture.runAsync(

@@ -2,9 +2,9 @@ package dev.gyre.stream.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import dev.gyre.core.host.NetworkHost;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 

@@ -1,9 +1,9 @@
 package dev.gyre.stream.life;
 
-import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.simulation.Fault;
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.SimulatedClient;
 import dev.gyre.core.simulation.Simulation;
@@ -361,6 +361,7 @@ final class JobLifeRun {
         var processes = new Processes(life, world, deployments);
         var latency = Duration.ofMillis(1 + seed % 3);
         Simulation.of(JobMessage.class, processes::start)
+                .encodeMessages(false) // frames may be passed by reference
                 .allow(SimulationProblem.EXCEPTION_SURVIVED) // functions throw on purpose
                 .nodes(Life.MAX_NODES)
                 .latency(life.isLinked() ? Latency.uniform(latency) : Latency.constant(latency))

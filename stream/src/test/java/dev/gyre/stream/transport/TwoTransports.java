@@ -102,6 +102,7 @@ abstract class TwoTransports {
             return end;
         };
         Simulation.of(JobMessage.class, factory)
+                .encodeMessages(false) // frames may be passed by reference
                 .nodes(2)
                 .latency(Latency.exponential(Duration.ofMillis(2)))
                 .nemesis(fault)

@@ -114,11 +114,11 @@ public record TestSpec(String workload, Cluster cluster, Load load, Checks check
         }
         var given = checks.conditions;
         var conditions = new RunPlan.Conditions(
-                        given.initLimit(),
-                        given.recoveryLimit(),
-                        given.healsOnlyMajority() && isOdd,
-                        world.encodesMessages(),
-                        false);
+                given.initLimit(),
+                given.recoveryLimit(),
+                given.healsOnlyMajority() && isOdd,
+                world.encodesMessages(),
+                false);
         var chosen = new ArrayList<>(selection.draw(streams, world, isOdd || !varies));
         chosen.addAll(selection.drawFurther(streams, world, List.of(Faults.BACKGROUND_WORK)));
         return drawn(streams, world, faults(world, chosen, selection.allowed()), conditions);
@@ -186,9 +186,8 @@ public record TestSpec(String workload, Cluster cluster, Load load, Checks check
     /** Final reads that must be strictly serializable need no time to converge, and are repeated until they are served. */
     private long finalWaitNanos(World world, RunPlan.Conditions conditions) {
         boolean isStrict = workload.startsWith("txn-") && checks.models.contains(ConsistencyModel.STRICT_SERIALIZABLE);
-        boolean isCut = isStrict
-                && world.isGuided()
-                && conditions.recoveryLimit().isPositive();
+        boolean isCut =
+                isStrict && world.isGuided() && conditions.recoveryLimit().isPositive();
         return Math.min(checks.finalWait.toNanos(), isCut ? STRICT_FINAL_WAIT_NANOS : Long.MAX_VALUE);
     }
 

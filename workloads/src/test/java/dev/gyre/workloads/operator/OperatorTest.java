@@ -80,6 +80,7 @@ class OperatorTest {
         fault.heal(target, List.of("n0"));
         fault.inject(target, List.of("n1"));
 
+        answer("n2: raft_status", CAUGHT_UP);
         answer("n1: raft_add_member n0", "{'type':'error','code':22}");
         // The removal that timed out takes effect only now.
         answer("n2: raft_remove_member n1", "{'type':'raft_members_ok','voters':['n2']}");
@@ -91,7 +92,7 @@ class OperatorTest {
 
     @Test
     void removalThatAPausedNodeCarriesOutLateIsUndone() throws Exception {
-        var fault = fault(OperatorFaults.MEMBERSHIP, false);
+        var fault = fault(OperatorFaults.MEMBERSHIP);
         fault.inject(target, List.of("n0"));
         answer("n1: raft_remove_member n0", TIMEOUT);
         fault.heal(target, List.of("n0"));

@@ -2,7 +2,6 @@ package dev.gyre.workloads.result;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.core.checker.internal.References;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.IntNode;
 import dev.gyre.core.ErrorCode;
@@ -12,6 +11,7 @@ import dev.gyre.core.checker.Keyed;
 import dev.gyre.core.checker.RegisterModel;
 import dev.gyre.core.checker.RegisterModel.Input;
 import dev.gyre.core.checker.RegisterModel.Output;
+import dev.gyre.core.checker.internal.References;
 import dev.gyre.core.history.Operation;
 import dev.gyre.workloads.engine.NetworkCounts;
 import dev.gyre.workloads.engine.Problems;

@@ -1,7 +1,7 @@
 package dev.gyre.core.checker.internal;
 
-import java.util.TreeSet;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /** The notation with which explanations refer to operations and processes. Checkers write it, and reports read it. */

@@ -2,7 +2,6 @@ package dev.gyre.core.kv.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.function.BiConsumer;
 import dev.gyre.core.Event;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
@@ -20,6 +19,8 @@ import dev.gyre.testsupport.EveryCommit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.TreeSet;
+import java.util.concurrent.Semaphore;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 
 /** The stores as auxiliary services of simulated nodes, which call them on behalf of clients. */
@@ -80,12 +81,19 @@ final class ServicesInASimulationTest {
     private static Validity play(Simulation<Msg, Void> simulation, long seed) {
         var verdicts = new ArrayList<Validity>();
         simulation
-                .nemesis("without-crashes")
+                .nodes(3)
+                .nemesis("without-crashes", "-services")
                 .chaos(Duration.ofSeconds(10))
                 .run(seed, run -> {
                     var history = run.<RegisterModel.Input<Long>, RegisterModel.Output<Long>>history();
-                    BiConsumer<Msg, RegisterModel.Input<Long>> invoke = (request, input) -> history.record(
-                            input, run.client().call(run.anyNode(), request, SECOND).map(ServicesInASimulationTest::answer));
+                    var open = new Semaphore(4); // too many unknown writes would leave the checker undecided
+                    BiConsumer<Msg, RegisterModel.Input<Long>> invoke = (request, input) -> {
+                        if (open.tryAcquire()) {
+                            var reply = run.client().call(run.anyNode(), request, SECOND);
+                            history.record(input, reply.map(ServicesInASimulationTest::answer));
+                            reply.whenDone(outcome -> open.release());
+                        }
+                    };
                     invoke.accept(new Msg.Put(0), new RegisterModel.Write<>(0L));
                     run.every(Duration.ofMillis(50), () -> {
                         long number = run.nowNanos();
@@ -94,7 +102,8 @@ final class ServicesInASimulationTest {
                                 isPut ? new Msg.Put(number) : new Msg.Get(),
                                 isPut ? new RegisterModel.Write<>(number) : new RegisterModel.Read<>());
                     });
-                    run.check(() -> verdicts.add(Linearizability.check(new RegisterModel<>(), history.operations()).validity()));
+                    run.check(() -> verdicts.add(Linearizability.check(new RegisterModel<>(), history.operations())
+                            .validity()));
                 });
         return verdicts.getFirst();
     }
