@@ -161,7 +161,7 @@ public final class BytesOut {
     boolean writeShortAscii(byte tag, String text) {
         int length = text.length();
         int at = size;
-        if (length > Byte.MAX_VALUE || bytes.length - at < length + 2) {
+        if (length >= MIN_BULK_CHARS || bytes.length - at < length + 2) {
             return false;
         }
         for (int i = 0; i < length; i++) {
