@@ -44,10 +44,10 @@ public final class BugBench extends AbstractBenchCommand {
             description = "The sets to run: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
     private List<Subject.BugSet> sets = new ArrayList<>();
 
-    @Option(names = "--controls", description = "Run the correct services instead, which must pass.")
+    @Option(names = "--controls", description = "Run the correct programs instead, which must pass.")
     private boolean runsControls;
 
-    @Option(names = "--list", description = "Only print each bug's workload, service and faulty source lines.")
+    @Option(names = "--list", description = "Only print each bug's workload, program and faulty source lines.")
     private boolean onlyLists;
 
     @Option(
@@ -154,7 +154,7 @@ public final class BugBench extends AbstractBenchCommand {
                     "%-40s %-16s %-46s %s%n",
                     subject.name(),
                     subject.family().workload(),
-                    subject.service().getName(),
+                    subject.program().getName(),
                     String.join(" ", subject.faultyLines(SOURCES)));
         }
     }

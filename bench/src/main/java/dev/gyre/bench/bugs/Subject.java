@@ -29,6 +29,18 @@ import dev.gyre.bench.bugs.txn.TxnBug;
 import dev.gyre.bench.bugs.txn.TxnNode;
 import dev.gyre.bench.bugs.vr.VrBug;
 import dev.gyre.bench.bugs.vr.VrNode;
+import dev.gyre.bench.bugs.cache.CacheApplication;
+import dev.gyre.bench.bugs.cache.CacheBug;
+import dev.gyre.bench.bugs.isr.IsrExtraBug;
+import dev.gyre.bench.bugs.ledger.LedgerApplication;
+import dev.gyre.bench.bugs.ledger.LedgerBug;
+import dev.gyre.bench.bugs.log.LogExtraBug;
+import dev.gyre.bench.bugs.paxos.PaxosExtraBug;
+import dev.gyre.bench.bugs.percolator.PercolatorExtraBug;
+import dev.gyre.bench.bugs.raft.RaftExtraBug;
+import dev.gyre.bench.bugs.reconfig.ReconfigExtraBug;
+import dev.gyre.bench.bugs.shard.ShardApplication;
+import dev.gyre.bench.bugs.shard.ShardBug;
 import dev.gyre.core.Service;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,7 +51,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A node to simulate: a service with one of its bugs, or without any as a control. */
+/** A program to simulate: a service or an application with one of its bugs, or without any as a control. */
 record Subject(Family family, Optional<Enum<?>> bug) {
     /** The parts of the benchmark. The search is never tuned with those that are held out. */
     enum BugSet {
@@ -47,7 +59,8 @@ record Subject(Family family, Optional<Enum<?>> bug) {
         TUNING,
         HELD_OUT,
         PUBLISHED_TUNING,
-        PUBLISHED_HELD_OUT;
+        PUBLISHED_HELD_OUT,
+        SECOND_HELD_OUT;
 
         @Override
         public String toString() {
@@ -55,8 +68,12 @@ record Subject(Family family, Optional<Enum<?>> bug) {
         }
     }
 
-    /** A service and its bugs. */
-    record Family(BugSet set, String workload, Class<? extends Service<?, ?>> service, Class<? extends Enum<?>> bugs) {}
+    /**
+     * A program and its bugs in one set.
+     *
+     * @param program a service, or a class whose static field is an application
+     */
+    record Family(BugSet set, String workload, Class<?> program, Class<? extends Enum<?>> bugs) {}
 
     private static final List<Family> CATALOGUE = List.of(
             new Family(BugSet.OLD, "lin-kv", RaftNode.class, RaftBug.class),
@@ -72,7 +89,16 @@ record Subject(Family family, Optional<Enum<?>> bug) {
             new Family(BugSet.PUBLISHED_TUNING, "txn-list-append", StoreNode.class, StoreBug.class),
             new Family(BugSet.PUBLISHED_TUNING, "lin-kv", ReconfigNode.class, ReconfigBug.class),
             new Family(BugSet.PUBLISHED_HELD_OUT, "txn-list-append", RegistryNode.class, RegistryBug.class),
-            new Family(BugSet.PUBLISHED_HELD_OUT, "lin-kv", IsrNode.class, IsrBug.class));
+            new Family(BugSet.PUBLISHED_HELD_OUT, "lin-kv", IsrNode.class, IsrBug.class),
+            new Family(BugSet.SECOND_HELD_OUT, "lin-kv", RaftNode.class, RaftExtraBug.class),
+            new Family(BugSet.SECOND_HELD_OUT, "lin-kv", ReconfigNode.class, ReconfigExtraBug.class),
+            new Family(BugSet.SECOND_HELD_OUT, "lin-kv", PaxosNode.class, PaxosExtraBug.class),
+            new Family(BugSet.SECOND_HELD_OUT, "lin-kv", IsrNode.class, IsrExtraBug.class),
+            new Family(BugSet.SECOND_HELD_OUT, "txn-list-append", PercolatorNode.class, PercolatorExtraBug.class),
+            new Family(BugSet.SECOND_HELD_OUT, "kafka", LogNode.class, LogExtraBug.class),
+            new Family(BugSet.SECOND_HELD_OUT, "lin-kv", CacheApplication.class, CacheBug.class),
+            new Family(BugSet.SECOND_HELD_OUT, "lin-kv", ShardApplication.class, ShardBug.class),
+            new Family(BugSet.SECOND_HELD_OUT, "txn-list-append", LedgerApplication.class, LedgerBug.class));
 
     /** Returns one subject for each bug. */
     static List<Subject> bugs() {
@@ -82,23 +108,27 @@ record Subject(Family family, Optional<Enum<?>> bug) {
                 .toList();
     }
 
-    /** Returns one subject for each correct service. */
+    /** Returns one subject for each correct program of each set. */
     static List<Subject> controls() {
         return CATALOGUE.stream()
                 .map(family -> new Subject(family, Optional.empty()))
                 .toList();
     }
 
-    /** Returns the name of the bug, or for a control the prefix of its service's bugs. */
+    /** Returns the name of the bug, or for a control the prefix of its program's bugs. */
     String name() {
         return bug.map(PlantedBug::nameOf).orElseGet(() -> PlantedBug.prefixOf(family.bugs()));
     }
 
-    Class<? extends Service<?, ?>> service() {
-        return family.service();
+    Class<?> program() {
+        return family.program();
     }
 
-    /** Returns the arguments of the node. */
+    boolean isApplication() {
+        return !Service.class.isAssignableFrom(program());
+    }
+
+    /** Returns the arguments of every node. */
     List<String> arguments() {
         return bug.map(PlantedBug::nameOf).stream().toList();
     }
@@ -107,7 +137,7 @@ record Subject(Family family, Optional<Enum<?>> bug) {
     List<String> faultyLines(Path sources) throws IOException {
         var test = bug.map(planted -> "(" + family.bugs().getSimpleName() + "." + planted.name() + ")");
         var found = new ArrayList<String>();
-        try (var files = Files.list(sources.resolve(service().getPackageName().replace('.', '/')))) {
+        try (var files = Files.list(sources.resolve(program().getPackageName().replace('.', '/')))) {
             for (var file : files.sorted().toList()) {
                 var lines = Files.readAllLines(file);
                 for (int i = 0; i < lines.size(); i++) {

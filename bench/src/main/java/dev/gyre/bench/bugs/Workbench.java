@@ -40,8 +40,8 @@ record Workbench(String name, Path executable) {
         command.addAll(List.of(
                 "-w",
                 subject.family().workload(),
-                "--service",
-                subject.service().getName()));
+                subject.isApplication() ? "--application" : "--service",
+                subject.program().getName()));
         command.add("--budget=" + (isControl ? limit : wallLimit.multipliedBy(2)).toSeconds());
         command.addAll(flags);
         if (!isControl) {

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 
 class SubjectTest {
     @Test
-    void catalogueHasSeventyDistinctBugs() {
-        assertThat(Subject.bugs()).extracting(Subject::name).hasSize(70).doesNotHaveDuplicates();
+    void catalogueHasNinetyDistinctBugs() {
+        assertThat(Subject.bugs()).extracting(Subject::name).hasSize(90).doesNotHaveDuplicates();
     }
 
     @Test
@@ -33,10 +33,11 @@ class SubjectTest {
     @Test
     void everyServiceStartsWithEachOfItsBugsAndWithNone() {
         var subjects = Stream.concat(Subject.bugs().stream(), Subject.controls().stream())
+                .filter(subject -> !subject.isApplication())
                 .toList();
         var started = new ArrayList<Subject>();
         for (var subject : subjects) {
-            var service = (ParameterizedType) subject.service().getGenericInterfaces()[0];
+            var service = (ParameterizedType) subject.program().getGenericInterfaces()[0];
             start(subject, (Class<?>) service.getActualTypeArguments()[0], started);
         }
         assertThat(started).hasSameElementsAs(subjects);
@@ -60,7 +61,7 @@ class SubjectTest {
     private static <M> Service<M, Object> construct(Subject subject, NodeContext<M, Object> node) {
         try {
             return (Service<M, Object>)
-                    subject.service().getConstructor(NodeContext.class).newInstance(node);
+                    subject.program().getConstructor(NodeContext.class).newInstance(node);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("cannot construct " + subject.name(), e);
         }

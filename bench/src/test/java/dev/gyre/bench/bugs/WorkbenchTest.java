@@ -38,8 +38,22 @@ class WorkbenchTest {
         assertThat(result.cpu()).isGreaterThan(Duration.ofSeconds(1));
     }
 
+    @Test
+    void applicationIsPassedAsSuch(@TempDir Path folder) throws Exception {
+        var subject = Subject.bugs().stream().filter(Subject::isApplication).findFirst().orElseThrow();
+        simulate(folder, "echo \"$@\"", subject);
+        assertThat(folder.resolve("output"))
+                .content()
+                .contains("--application " + subject.program().getName(), "-- " + subject.name());
+    }
+
     private static Workbench.Result simulate(Path folder, String script) throws IOException, InterruptedException {
+        return simulate(folder, script, Subject.bugs().getFirst());
+    }
+
+    private static Workbench.Result simulate(Path folder, String script, Subject subject)
+            throws IOException, InterruptedException {
         var workbench = new Workbench("script", Files.writeString(folder.resolve("maelstrom"), script));
-        return workbench.simulate(Subject.bugs().getFirst(), List.of("sh"), List.of(), Duration.ofSeconds(1), folder);
+        return workbench.simulate(subject, List.of("sh"), List.of(), Duration.ofSeconds(1), folder);
     }
 }

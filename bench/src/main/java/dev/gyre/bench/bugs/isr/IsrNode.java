@@ -57,7 +57,7 @@ public final class IsrNode implements Service<Msg, IsrNode.Signal> {
     /** Recovers the replica from its disk. */
     public IsrNode(NodeContext<Msg, Signal> node) {
         this.node = node;
-        bug = PlantedBug.parse(IsrBug.class, node.arguments());
+        bug = PlantedBug.parse(IsrBug.class, IsrExtraBug.class, node.arguments());
         controller = new Controller(node);
         log = new PartitionLog(node.storage(), this::answer);
         node.timers().every(TICK_INTERVAL, new Signal.Tick());

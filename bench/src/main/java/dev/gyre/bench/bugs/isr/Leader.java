@@ -79,7 +79,8 @@ final class Leader implements Role {
             return;
         }
         var end = fetch.end();
-        if (log.contains(end)) {
+        if (log.contains(end)
+                || (bug.is(IsrExtraBug.UNKNOWN_EPOCH_MATCHES) && end.offset() <= log.endOffsetOf(end.epoch()))) {
             network.send(follower, recordsFrom(end.offset()));
             onProgress(follower, end.offset());
         } else {

@@ -48,6 +48,8 @@ final class Broker {
         if (offset == null) {
             offset = append(produce);
             messageJournal.append(produce);
+        } else if (bug.is(LogExtraBug.PENDING_DUPLICATE_ACKNOWLEDGED)) {
+            return Promise.of(new Outcome.Ok<>(new Msg.SendOk(offset)));
         }
         return whenDurable(messageJournal, new Msg.SendOk(offset));
     }

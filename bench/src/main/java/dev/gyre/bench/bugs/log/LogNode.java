@@ -36,7 +36,7 @@ public final class LogNode implements Service<Msg, Void> {
     public LogNode(NodeContext<Msg, Void> node) {
         this.node = node;
         brokerIds = node.nodeIds().stream().sorted().toList();
-        broker = new Broker(node.storage(), PlantedBug.parse(LogBug.class, node.arguments()));
+        broker = new Broker(node.storage(), PlantedBug.parse(LogBug.class, LogExtraBug.class, node.arguments()));
     }
 
     @Override

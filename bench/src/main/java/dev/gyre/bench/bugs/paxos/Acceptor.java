@@ -3,6 +3,8 @@ package dev.gyre.bench.bugs.paxos;
 import dev.gyre.bench.bugs.support.Journal;
 import dev.gyre.bench.bugs.support.PlantedBug;
 import dev.gyre.core.Storage;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -18,6 +20,10 @@ final class Acceptor {
             @Nullable Long value) {}
 
     private final SortedMap<Long, Register> registers = new TreeMap<>();
+
+    /** The registers as they were when they were pruned. */
+    private final Set<Register> pruned = new HashSet<>();
+
     private final PlantedBug<PaxosBug> bug;
     private final Journal<Register> journal;
 
@@ -50,8 +56,20 @@ final class Acceptor {
         journal.whenDurable(() -> reply.accept(promise));
     }
 
+    /** Stops rejecting the proposals below a ballot, until the key's next promise. The newer value still prevails. */
+    void prune(long key, long ballot) {
+        var current = register(key);
+        if (current.promised() == ballot && current.accepted() == ballot) {
+            pruned.add(current);
+        }
+    }
+
     void accept(Msg.Accept request, Consumer<Msg.Paxos> reply) {
         var old = register(request.key());
+        if (request.ballot() < old.promised() && pruned.contains(old)) {
+            reply.accept(new Msg.Accepted(old.key(), request.ballot()));
+            return;
+        }
         if (request.ballot() < old.promised()) {
             reply.accept(new Msg.Rejected(old.key(), request.ballot(), old.promised()));
             return;

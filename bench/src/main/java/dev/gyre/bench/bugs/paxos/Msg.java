@@ -38,6 +38,9 @@ public sealed interface Msg {
     /** The proposed value is durable at the sender. */
     record Accepted(long key, long ballot) implements Paxos {}
 
+    /** The round of a ballot has succeeded. Only a bug sends this. */
+    record Prune(long key, long ballot) implements Paxos {}
+
     /** The sender has promised a higher ballot. */
     record Rejected(long key, long ballot, long promised) implements Paxos {}
 }

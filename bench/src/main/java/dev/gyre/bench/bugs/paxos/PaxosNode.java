@@ -66,7 +66,7 @@ public final class PaxosNode implements Service<Msg, PaxosNode.Timeout> {
     /** Recovers the node's acceptor from its disk. */
     public PaxosNode(NodeContext<Msg, Timeout> node) {
         this.node = node;
-        bug = PlantedBug.parse(PaxosBug.class, node.arguments());
+        bug = PlantedBug.parse(PaxosBug.class, PaxosExtraBug.class, node.arguments());
         members = node.nodeIds().stream().sorted().toList();
         acceptor = new Acceptor(node.storage(), bug);
     }
@@ -98,6 +98,7 @@ public final class PaxosNode implements Service<Msg, PaxosNode.Timeout> {
                 acceptor.prepare(prepare, false, reply -> node.network().send(sender, reply));
             case Msg.Accept accept ->
                 acceptor.accept(accept, reply -> node.network().send(sender, reply));
+            case Msg.Prune(long key, long ballot) -> acceptor.prune(key, ballot);
             case Msg.Prepared promise -> onPrepared(sender, promise);
             case Msg.Accepted(long key, long ballot) ->
                 round(key, ballot)
@@ -167,6 +168,10 @@ public final class PaxosNode implements Service<Msg, PaxosNode.Timeout> {
     }
 
     private void succeed(Round round) {
+        if (bug.is(PaxosExtraBug.PROMISE_PRUNED)) {
+            node.network().broadcast(new Msg.Prune(round.key, round.ballot));
+            acceptor.prune(round.key, round.ballot);
+        }
         var value = round.newestValue;
         for (var call : round.calls) {
             call.command().answer(node.network(), call.client(), value, REPLIES);

@@ -40,7 +40,7 @@ public final class PercolatorNode implements Service<Msg, PercolatorNode.Tick> {
     /** Recovers the node's tablet and oracle from its disk. */
     public PercolatorNode(NodeContext<Msg, Tick> node) {
         network = node.network();
-        bug = PlantedBug.parse(PercolatorBug.class, node.arguments());
+        bug = PlantedBug.parse(PercolatorBug.class, PercolatorExtraBug.class, node.arguments());
         members = node.nodeIds().stream().sorted().toList();
         oracle = new Oracle(node.storage(), bug);
         tablet = new Tablet(node.storage(), bug);

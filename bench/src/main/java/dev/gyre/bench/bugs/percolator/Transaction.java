@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One client's transaction. It reads a snapshot, locks its keys, and commits by committing the lowest one, the primary.
@@ -29,6 +30,9 @@ final class Transaction {
     private final List<Long> keys;
     private long start;
     private boolean mayHoldLocks;
+
+    /** The result of the first attempt, if a bug has started a second. */
+    private Msg.@Nullable TxnOk firstResult;
 
     Transaction(
             Network<Msg> network,
@@ -68,9 +72,9 @@ final class Transaction {
         servers.apply(new Msg.Commit(keys.getFirst(), start, timestamp)).whenDone(outcome -> {
             if (outcome instanceof Outcome.Ok<Msg>(Msg.Committed committed)) {
                 keys.stream().skip(1).forEach(key -> release(new Msg.Commit(key, start, committed.timestamp())));
-                network.reply(client, result);
+                network.reply(client, firstResult != null ? firstResult : result);
             } else if (outcome instanceof Outcome.Ok) {
-                abort();
+                onLockLost(result);
             } else {
                 if (bug.is(PercolatorBug.CLEANUP_AFTER_UNKNOWN_COMMIT)) {
                     rollBack();
@@ -78,6 +82,16 @@ final class Transaction {
                 network.reply(client, ErrorCode.TIMEOUT, "no commit was confirmed");
             }
         });
+    }
+
+    private void onLockLost(Msg.TxnOk result) {
+        if (firstResult == null && bug.is(PercolatorExtraBug.RETRY_AFTER_LOST_LOCK)) {
+            firstResult = result;
+            rollBack();
+            begin();
+        } else {
+            abort();
+        }
     }
 
     private void abort() {

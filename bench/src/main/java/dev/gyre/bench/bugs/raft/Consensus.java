@@ -136,6 +136,9 @@ final class Consensus {
     }
 
     private void onAppend(String sender, Msg.Append append) {
+        if (!sender.equals(leaderId) && bug.is(RaftExtraBug.VOTE_CLEARED_BY_LEADER)) {
+            log.enterTerm(log.term());
+        }
         becomeFollower();
         leaderId = sender;
         lastContactNanos = node.nowNanos();
@@ -153,7 +156,8 @@ final class Consensus {
     private void accept(String sender, Msg.Append append) {
         log.merge(append.previousIndex(), append.entries());
         int matchIndex = append.previousIndex() + append.entries().size();
-        log.commit(Math.min(append.commitIndex(), matchIndex));
+        int commitLimit = bug.is(RaftExtraBug.COMMIT_BEYOND_MATCH) ? log.lastIndex() : matchIndex;
+        log.commit(Math.min(append.commitIndex(), commitLimit));
         var reply = new Msg.Appended(log.term(), append.round(), matchIndex);
         if (bug.is(RaftBug.ACK_BEFORE_SYNC)) {
             node.network().send(sender, reply);

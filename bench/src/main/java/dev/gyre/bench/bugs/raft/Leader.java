@@ -64,8 +64,11 @@ final class Leader {
     }
 
     void propose(Command command) {
-        log.append(command);
-        replicate();
+        if (bug.is(RaftExtraBug.ENTRY_IN_LATER_TERM)) {
+            log.whenDurable(() -> append(command));
+        } else {
+            append(command);
+        }
     }
 
     /** Runs an action once the state machine reflects every write that was acknowledged before this call. */
@@ -115,6 +118,13 @@ final class Leader {
         reads.add(new PendingRead(++self.round, action));
         sendToFollowers();
         advance();
+    }
+
+    private void append(Command command) {
+        log.append(command);
+        if (log.term() == term) {
+            replicate();
+        }
     }
 
     private void replicate() {

@@ -98,7 +98,8 @@ final class Leader {
         self.silentTicks = 0;
         sendToFollowers();
         reads.confirm(node.nodeId(), reads.latestContext());
-        if (log.commitIndex() >= firstIndex && !isChangePending()) {
+        boolean mayChange = log.commitIndex() >= firstIndex || bug.is(ReconfigExtraBug.CHANGE_BEFORE_FIRST_COMMIT);
+        if (mayChange && !isChangePending()) {
             changeOneVoter();
         }
     }

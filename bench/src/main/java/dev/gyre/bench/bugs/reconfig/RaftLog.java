@@ -34,6 +34,9 @@ final class RaftLog {
     private String vote = NOBODY;
     private int commitIndex;
 
+    /** The voters that a bug keeps in force until an entry or a leader's snapshot names others. */
+    private @Nullable List<String> staleVoters;
+
     RaftLog(NodeContext<?, ?> node, PlantedBug<ReconfigBug> bug, Registers registers) {
         this.bug = bug;
         this.registers = registers;
@@ -75,7 +78,7 @@ final class RaftLog {
     }
 
     List<String> voters() {
-        return votersAt(lastIndex());
+        return staleVoters != null ? staleVoters : votersAt(lastIndex());
     }
 
     List<String> committedVoters() {
@@ -107,6 +110,9 @@ final class RaftLog {
     void merge(int previousIndex, List<Entry> received) {
         for (int i = 0; i < received.size(); i++) {
             if (!matches(previousIndex + i + 1, received.get(i).term())) {
+                if (bug.is(ReconfigExtraBug.TRUNCATED_VOTERS_KEPT) && !voters().equals(votersAt(previousIndex + i))) {
+                    staleVoters = voters();
+                }
                 store(new Change(term, vote, null, previousIndex + i, received.subList(i, received.size())));
                 return;
             }
@@ -115,7 +121,8 @@ final class RaftLog {
 
     /** Replaces the log by a leader's snapshot, unless it has the entries that the snapshot covers. */
     void install(Snapshot received) {
-        if (matches(received.index(), received.term())) {
+        boolean ignoresMatch = received.index() > commitIndex && bug.is(ReconfigExtraBug.MATCHING_SNAPSHOT_INSTALLED);
+        if (matches(received.index(), received.term()) && !ignoresMatch) {
             commit(received.index());
             return;
         }
@@ -160,6 +167,7 @@ final class RaftLog {
 
     private void restoreSnapshot() {
         commitIndex = snapshot.index();
+        staleVoters = null;
         registers.restore(snapshot);
     }
 
@@ -174,5 +182,8 @@ final class RaftLog {
         snapshot = Objects.requireNonNullElse(change.snapshot(), snapshot);
         entries.subList(change.keptIndex() - snapshot.index(), entries.size()).clear();
         entries.addAll(change.entries());
+        if (staleVoters != null && change.entries().stream().anyMatch(entry -> entry.voters() != null)) {
+            staleVoters = null;
+        }
     }
 }

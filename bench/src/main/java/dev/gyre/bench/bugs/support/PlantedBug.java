@@ -11,9 +11,16 @@ import org.jspecify.annotations.Nullable;
  * @param <B> the bugs of the service
  */
 public final class PlantedBug<B extends Enum<B>> {
-    private final @Nullable B planted;
+    /**
+     * A bug in a second enum of a service, which belongs to another set than the first.
+     *
+     * @param <B> the first enum
+     */
+    public interface Extra<B extends Enum<B>> {}
 
-    private PlantedBug(@Nullable B planted) {
+    private final @Nullable Enum<?> planted;
+
+    private PlantedBug(@Nullable Enum<?> planted) {
         this.planted = planted;
     }
 
@@ -35,6 +42,17 @@ public final class PlantedBug<B extends Enum<B>> {
                 "the arguments " + arguments + " do not name a bug; pass none, or one of " + namesOf(bugs));
     }
 
+    /** Parses the arguments of a node, which may also name one of the service's extra bugs. */
+    public static <B extends Enum<B>, E extends Enum<E> & Extra<B>> PlantedBug<B> parse(
+            Class<B> bugs, Class<E> extraBugs, List<String> arguments) {
+        for (var bug : extraBugs.getEnumConstants()) {
+            if (arguments.equals(List.of(nameOf(bug)))) {
+                return new PlantedBug<>(bug);
+            }
+        }
+        return parse(bugs, arguments);
+    }
+
     /** Returns the names of all bugs of a service, in the order of their declaration. */
     public static List<String> namesOf(Class<? extends Enum<?>> bugs) {
         return Arrays.stream(bugs.getEnumConstants()).map(PlantedBug::nameOf).toList();
@@ -42,7 +60,7 @@ public final class PlantedBug<B extends Enum<B>> {
 
     /** Returns the common prefix of the names of a service's bugs, such as {@code raft} for {@code RaftBug}. */
     public static String prefixOf(Class<?> bugs) {
-        return bugs.getSimpleName().replace("Bug", "").toLowerCase(Locale.ROOT);
+        return bugs.getSimpleName().replaceFirst("(Extra)?Bug$", "").toLowerCase(Locale.ROOT);
     }
 
     /** Returns the name of a bug, such as {@code raft-local-read} for {@code RaftBug.LOCAL_READ}. */
@@ -53,6 +71,11 @@ public final class PlantedBug<B extends Enum<B>> {
 
     /** Returns whether the node has this bug. */
     public boolean is(B bug) {
+        return bug.equals(planted);
+    }
+
+    /** Returns whether the node has this extra bug. */
+    public boolean is(Extra<B> bug) {
         return bug.equals(planted);
     }
 }

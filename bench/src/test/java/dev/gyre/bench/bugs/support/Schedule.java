@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.host.Application;
+import dev.gyre.core.host.ServiceRole;
 import dev.gyre.core.simulation.ExtraFault;
 import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.FaultPlan;
@@ -18,12 +20,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * A fixed sequence of requests and faults on the nodes n0, n1 and n2. Times are in milliseconds, a message between
- * nodes takes 10 ms, and a link is written as {@code "n0>n1"}.
+ * A fixed sequence of requests and faults on the nodes n0, n1 and so on, or on those of an application. Times are in
+ * milliseconds, a message between nodes takes 10 ms, and a link is written as {@code "n0>n1"}.
  *
  * @param <M> the messages of the service
  */
@@ -34,23 +37,33 @@ public final class Schedule<M> {
     /** A schedule cannot say which unsynced writes a power loss keeps. The seed does, and drops one half the time. */
     private static final int SEEDS = 16;
 
-    private static final List<String> NODES = List.of("n0", "n1", "n2");
     private static final long REGISTER = 0;
 
     private final List<BiConsumer<SimulationRun<M>, History>> actions = new ArrayList<>();
     private final Class<M> payloads;
+    private final List<String> nodes;
     private final Simulation<M, ?> simulation;
     private FaultPlan faults = FaultPlan.NONE;
     private int lastCall;
     private long lastElement;
 
     public <S> Schedule(Class<M> payloads, ServiceFactory<M, S> factory) {
+        this(payloads, factory, 3);
+    }
+
+    public <S> Schedule(Class<M> payloads, ServiceFactory<M, S> factory, int nodeCount) {
+        this(payloads, IntStream.range(0, nodeCount).mapToObj(i -> "n" + i).toList(), Simulation.of(payloads, factory).nodes(nodeCount));
+    }
+
+    @SuppressWarnings("unchecked") // all roles of these applications have the same messages
+    public Schedule(Class<M> payloads, Application application) {
+        this(payloads, application.nodeIds(), Simulation.of(application, (ServiceRole<M, ?>) application.roles().getFirst()));
+    }
+
+    private Schedule(Class<M> payloads, List<String> nodes, Simulation<M, ?> simulation) {
         this.payloads = payloads;
-        simulation = Simulation.of(payloads, factory)
-                .nodes(NODES.size())
-                .latency(Latency.constant(millis(10)))
-                .chaos(millis(END))
-                .settle(millis(1));
+        this.nodes = nodes;
+        this.simulation = simulation.latency(Latency.constant(millis(10))).chaos(millis(END)).settle(millis(1));
     }
 
     public Schedule<M> write(int at, String node, long value) {
@@ -66,6 +79,39 @@ public final class Schedule<M> {
             return values == null ? Map.of() : Map.of("value", values.getLast());
         };
         return call(at, node, request("Read", Map.of("key", REGISTER)), model);
+    }
+
+    public Schedule<M> cas(int at, String node, long from, long to) {
+        return call(at, node, request("Cas", Map.of("key", REGISTER, "from", from, "to", to)), state -> {
+            boolean matches = state.replace(REGISTER, List.of(from), List.of(to));
+            return matches ? Map.of() : Map.of("error", "precondition-failed");
+        });
+    }
+
+    /** Writes another key several times. These writes are not part of the history. */
+    public Schedule<M> fill(int at, String node, int count) {
+        var write = request("Write", Map.of("key", REGISTER + 1, "value", 0));
+        for (int i = 0; i < count; i++) {
+            actions.add((run, history) -> run.after(millis(at), () -> run.client().call(node, write, millis(END - at))));
+        }
+        return this;
+    }
+
+    /** Sends a new message to a log that n0 stores. */
+    public Schedule<M> send(int at, String node) {
+        long message = ++lastElement;
+        return call(at, node, request("Send", Map.of("key", "0", "msg", message)), state -> {
+            var log = state.getOrDefault(REGISTER, List.of());
+            state.put(REGISTER, Stream.concat(log.stream(), Stream.of(message)).toList());
+            return Map.of("offset", log.size());
+        });
+    }
+
+    /** Reads the list of a key and appends a new element to it, in one transaction. */
+    public Schedule<M> readAndAppend(int at, String node, long key) {
+        var read = new ListOp("r", key, JsonNodeFactory.instance.nullNode());
+        var append = new ListOp("append", key, JsonNodeFactory.instance.numberNode(++lastElement));
+        return transact(at, node, List.of(read, append));
     }
 
     /** Appends a new element to each key, in one transaction. */
@@ -99,15 +145,13 @@ public final class Schedule<M> {
 
     /** Isolates a node for good when it sends a message of a type, which is therefore lost. */
     public Schedule<M> isolateWhenSending(String node, Class<? extends M> type) {
-        actions.add((run, history) -> run.observe(new SimulatedNetwork.Observer() {
-            @Override
-            public void sent(long number, Letter letter) {
-                if (letter.src().equals(node) && type.isInstance(letter.payload())) {
-                    run.inject(isolation(node));
-                }
-            }
-        }));
-        return this;
+        return injectWhenSending(node, type, isolation(node));
+    }
+
+    /** Cuts a link for good when its source sends a message of a type, which is therefore lost. */
+    public Schedule<M> cutWhenSending(String link, Class<? extends M> type) {
+        var ends = link.split(">", -1);
+        return injectWhenSending(ends[0], type, new Fault.OneWayCut(ends[0], ends[1]));
     }
 
     /** Keeps a node's syncs from completing in an interval. */
@@ -119,7 +163,24 @@ public final class Schedule<M> {
 
     /** Cuts a node's power for a millisecond. */
     public Schedule<M> restart(int at, String node) {
-        return during(at, at + 1, new Fault.Crash(node), new Fault.Restart(node));
+        return stop(at, at + 1, node);
+    }
+
+    /** Cuts a node's power for an interval. */
+    public Schedule<M> stop(int from, int to, String node) {
+        return during(from, to, new Fault.Crash(node), new Fault.Restart(node));
+    }
+
+    /** Asserts that the last call is served without the bug, but not with it. */
+    public void isBlockedBy(Enum<?> bug) {
+        long lastCallNanos = millis(lastCall).toNanos();
+        assertThat(play(1, PlantedBug.nameOf(bug)))
+                .as("the history with the bug")
+                .matches(history -> !history.hasSuccessSince(lastCallNanos), "last call not served");
+        assertThat(play(1))
+                .as("the history without the bug")
+                .matches(History::isLinearizable, "linearizable")
+                .matches(history -> history.hasSuccessSince(lastCallNanos), "last call served");
     }
 
     /** Asserts that clients see a violation with the bug, and that without it they see none and are served at last. */
@@ -147,6 +208,10 @@ public final class Schedule<M> {
         var ops = LongStream.of(keys)
                 .mapToObj(key -> new ListOp(function, key, value))
                 .toList();
+        return transact(at, node, ops);
+    }
+
+    private Schedule<M> transact(int at, String node, List<ListOp> ops) {
         return call(at, node, request("Txn", Map.of("txn", ops)), state -> Map.of("txn", ListOp.execute(ops, state)));
     }
 
@@ -174,8 +239,20 @@ public final class Schedule<M> {
         return this;
     }
 
-    private static Fault isolation(String node) {
-        var others = NODES.stream().filter(other -> !other.equals(node)).toList();
+    private Schedule<M> injectWhenSending(String node, Class<? extends M> type, Fault fault) {
+        actions.add((run, history) -> run.observe(new SimulatedNetwork.Observer() {
+            @Override
+            public void sent(long number, Letter letter) {
+                if (letter.src().equals(node) && type.isInstance(letter.payload())) {
+                    run.inject(fault);
+                }
+            }
+        }));
+        return this;
+    }
+
+    private Fault isolation(String node) {
+        var others = nodes.stream().filter(other -> !other.equals(node)).toList();
         return new Fault.Partition(List.of(List.of(node), others));
     }
 
