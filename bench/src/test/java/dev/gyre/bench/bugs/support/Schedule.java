@@ -13,13 +13,16 @@ import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.SimulatedNetwork;
+import dev.gyre.core.simulation.SimulatedRole;
 import dev.gyre.core.simulation.Simulation;
+import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.simulation.SimulationRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -42,7 +45,10 @@ public final class Schedule<M> {
     private final List<BiConsumer<SimulationRun<M>, History>> actions = new ArrayList<>();
     private final Class<M> payloads;
     private final List<String> nodes;
-    private final Simulation<M, ?> simulation;
+
+    /** Creates the simulation, given the arguments of all nodes. */
+    private final Function<String[], Simulation<M, ?>> simulations;
+
     private FaultPlan faults = FaultPlan.NONE;
     private int lastCall;
     private long lastElement;
@@ -52,18 +58,17 @@ public final class Schedule<M> {
     }
 
     public <S> Schedule(Class<M> payloads, ServiceFactory<M, S> factory, int nodeCount) {
-        this(payloads, IntStream.range(0, nodeCount).mapToObj(i -> "n" + i).toList(), Simulation.of(payloads, factory).nodes(nodeCount));
+        this(payloads, IntStream.range(0, nodeCount).mapToObj(i -> "n" + i).toList(), arguments -> Simulation.of(payloads, factory).nodes(nodeCount).arguments(arguments));
     }
 
-    @SuppressWarnings("unchecked") // all roles of these applications have the same messages
     public Schedule(Class<M> payloads, Application application) {
-        this(payloads, application.nodeIds(), Simulation.of(application, (ServiceRole<M, ?>) application.roles().getFirst()));
+        this(payloads, application.nodeIds(), arguments -> simulate(application, arguments));
     }
 
-    private Schedule(Class<M> payloads, List<String> nodes, Simulation<M, ?> simulation) {
+    private Schedule(Class<M> payloads, List<String> nodes, Function<String[], Simulation<M, ?>> simulations) {
         this.payloads = payloads;
         this.nodes = nodes;
-        this.simulation = simulation.latency(Latency.constant(millis(10))).chaos(millis(END)).settle(millis(1));
+        this.simulations = simulations;
     }
 
     public Schedule<M> write(int at, String node, long value) {
@@ -197,8 +202,12 @@ public final class Schedule<M> {
 
     private History play(long seed, String... arguments) {
         var history = new History();
-        simulation
-                .arguments(arguments)
+        var simulation = simulations.apply(arguments);
+        if (arguments.length > 0) {
+            // A bug may make replicas differ, and the run must go on until clients see that.
+            simulation = simulation.allow(SimulationProblem.SNAPSHOTS_DIFFER);
+        }
+        simulation.latency(Latency.constant(millis(10))).chaos(millis(END)).settle(millis(1))
                 .faults(faults)
                 .run(seed, run -> actions.forEach(each -> each.accept(run, history)));
         return history;
@@ -249,6 +258,16 @@ public final class Schedule<M> {
             }
         }));
         return this;
+    }
+
+    @SuppressWarnings("unchecked") // all roles of these applications have the same messages
+    private static <M> Simulation<M, ?> simulate(Application application, String[] arguments) {
+        var roles = application.roles();
+        Simulation<M, ?> simulation = Simulation.of(application, (ServiceRole<M, ?>) roles.getFirst()).arguments(arguments);
+        for (var role : roles.subList(1, roles.size())) {
+            simulation = simulation.with(SimulatedRole.of(role).arguments(arguments));
+        }
+        return simulation;
     }
 
     private Fault isolation(String node) {
