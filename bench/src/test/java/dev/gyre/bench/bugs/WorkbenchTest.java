@@ -40,7 +40,10 @@ class WorkbenchTest {
 
     @Test
     void applicationIsPassedAsSuch(@TempDir Path folder) throws Exception {
-        var subject = Subject.bugs().stream().filter(Subject::isApplication).findFirst().orElseThrow();
+        var subject = Subject.bugs().stream()
+                .filter(Subject::isApplication)
+                .findFirst()
+                .orElseThrow();
         simulate(folder, "echo \"$@\"", subject);
         assertThat(folder.resolve("output"))
                 .content()

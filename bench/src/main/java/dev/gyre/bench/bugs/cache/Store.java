@@ -108,7 +108,8 @@ final class Store implements Service<Msg, Store.Tick> {
     private Msg fetch(Msg.Fetch request) {
         var value = values.get(request.key());
         var session = sessions.get(request.session());
-        if (session == null || updates.stream().anyMatch(update -> update.command().key() == request.key())) {
+        if (session == null
+                || updates.stream().anyMatch(update -> update.command().key() == request.key())) {
             return new Msg.Fetched(value, false);
         }
         session.tracked.add(request.key());
@@ -120,14 +121,16 @@ final class Store implements Service<Msg, Store.Tick> {
             return;
         }
         session.invalidating.add(key);
-        node.network().rpc(session.gateway, new Msg.Invalidate(key), INVALIDATION_TIMEOUT).whenDone(outcome -> {
-            if (outcome instanceof Outcome.Ok) {
-                session.invalidating.remove(key);
-                executeUpdates();
-            } else {
-                session.isRenewable = false;
-            }
-        });
+        node.network()
+                .rpc(session.gateway, new Msg.Invalidate(key), INVALIDATION_TIMEOUT)
+                .whenDone(outcome -> {
+                    if (outcome instanceof Outcome.Ok) {
+                        session.invalidating.remove(key);
+                        executeUpdates();
+                    } else {
+                        session.isRenewable = false;
+                    }
+                });
     }
 
     /** Executes the updates whose keys no gateway can still serve from its cache. */

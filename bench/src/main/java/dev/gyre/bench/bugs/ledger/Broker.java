@@ -102,8 +102,8 @@ final class Broker implements Service<Msg, Void> {
             followed = isOwner ? null : ledger;
             served.forEach(each -> route(each.client(), each.txn()));
         } else {
-            served.forEach(each ->
-                    node.network().reply(each.client(), ErrorCode.TEMPORARILY_UNAVAILABLE, "no broker owns the ledger"));
+            served.forEach(each -> node.network()
+                    .reply(each.client(), ErrorCode.TEMPORARILY_UNAVAILABLE, "no broker owns the ledger"));
         }
     }
 }

@@ -14,7 +14,12 @@ import java.util.TreeMap;
  * @param lists the state before {@code firstEntry}
  */
 public record Ledger(
-        long version, long id, String owner, List<String> ensemble, long firstEntry, SortedMap<Long, List<Long>> lists) {
+        long version,
+        long id,
+        String owner,
+        List<String> ensemble,
+        long firstEntry,
+        SortedMap<Long, List<Long>> lists) {
     /** The number of bookies that confirm an entry or a recovery. Any two such quorums of an ensemble overlap. */
     static final int QUORUM = 2;
 

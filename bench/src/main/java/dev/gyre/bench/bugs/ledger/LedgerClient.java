@@ -38,7 +38,8 @@ final class LedgerClient {
     /** Closes a ledger, and starts the next with this broker as its owner. Fails if the metadata has changed. */
     Promise<Ledger> recover(Ledger ledger) {
         var scan = new Msg.Scan(ledger.id(), ledger.firstEntry(), !bug.is(LedgerBug.RECOVERY_READ_UNFENCED));
-        int scansNeeded = bug.is(LedgerBug.RECOVERY_AWAITS_ALL) ? ledger.ensemble().size() : Ledger.QUORUM;
+        int scansNeeded =
+                bug.is(LedgerBug.RECOVERY_AWAITS_ALL) ? ledger.ensemble().size() : Ledger.QUORUM;
         return callBookies(ledger, Ledger.QUORUM, new Msg.Fence(ledger.id()), Msg.Fenced.class)
                 .andThen(fenced -> callBookies(ledger, scansNeeded, scan, Msg.Scanned.class))
                 .andThen(scans -> replace(ledger.next(network.nodeId(), replay(ledger, scans))));
@@ -56,7 +57,8 @@ final class LedgerClient {
     }
 
     private Promise<Ledger> callMetadata(Msg request) {
-        return network.rpc(METADATA, request, Msg.Current.class, METADATA_TIMEOUT).map(Msg.Current::ledger);
+        return network.rpc(METADATA, request, Msg.Current.class, METADATA_TIMEOUT)
+                .map(Msg.Current::ledger);
     }
 
     private <R extends Msg> Promise<List<R>> callBookies(Ledger ledger, int needed, Msg request, Class<R> replyType) {

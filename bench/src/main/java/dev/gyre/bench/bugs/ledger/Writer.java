@@ -87,10 +87,13 @@ final class Writer {
     }
 
     private void confirm() {
-        while (!isSuspended && !pending.isEmpty() && pending.element().storedAt().size() >= Ledger.QUORUM) {
+        while (!isSuspended
+                && !pending.isEmpty()
+                && pending.element().storedAt().size() >= Ledger.QUORUM) {
             var entry = pending.remove();
             confirmed++;
-            network.reply(entry.client(), new Msg.TxnOk(ListOp.execute(entry.add().txn(), lists)));
+            network.reply(
+                    entry.client(), new Msg.TxnOk(ListOp.execute(entry.add().txn(), lists)));
         }
     }
 

@@ -45,7 +45,8 @@ public final class RaftNode implements Service<Msg, RaftNode.Tick> {
     /** Recovers the node from its disk, as a follower. */
     public RaftNode(NodeContext<Msg, Tick> node) {
         this.node = node;
-        consensus = new Consensus(node, PlantedBug.parse(RaftBug.class, RaftExtraBug.class, node.arguments()), this::apply);
+        consensus =
+                new Consensus(node, PlantedBug.parse(RaftBug.class, RaftExtraBug.class, node.arguments()), this::apply);
     }
 
     @Override

@@ -30,7 +30,8 @@ public final class ReconfigNode implements Service<Msg, ReconfigNode.Tick> {
     public ReconfigNode(NodeContext<Msg, Tick> node) {
         this.node = node;
         registers = new Registers(node.network());
-        consensus = new Consensus(node, PlantedBug.parse(ReconfigBug.class, ReconfigExtraBug.class, node.arguments()), registers);
+        consensus = new Consensus(
+                node, PlantedBug.parse(ReconfigBug.class, ReconfigExtraBug.class, node.arguments()), registers);
         node.timers().after(Consensus.TICK_INTERVAL, new Tick());
     }
 

@@ -62,21 +62,23 @@ final class Router implements Service<Msg, Void> {
     private void attempt(Call call) {
         int slot = Placement.slotOf(call.command.key());
         var shard = placement.ownerOf(slot);
-        node.network().rpc(shard, new Msg.Execute(call.id, call.command), CALL_TIMEOUT).whenDone(outcome -> {
-            if (outcome instanceof Outcome.Ok<Msg>(Msg.Executed executed)) {
-                call.command.answer(node.network(), call.client, executed.before(), REPLIES);
-                return;
-            }
-            if (outcome instanceof Outcome.Ok) {
-                placement.assign(slot, Placement.otherThan(shard));
-                if (bug.is(ShardBug.NEW_ID_AFTER_MOVE)) {
-                    call.id = node.random().nextLong();
-                }
-            }
-            call.mayHaveRun =
-                    outcome instanceof Outcome.Unknown || (call.mayHaveRun && !bug.is(ShardBug.LAST_ERROR_REPORTED));
-            retry(call);
-        });
+        node.network()
+                .rpc(shard, new Msg.Execute(call.id, call.command), CALL_TIMEOUT)
+                .whenDone(outcome -> {
+                    if (outcome instanceof Outcome.Ok<Msg>(Msg.Executed executed)) {
+                        call.command.answer(node.network(), call.client, executed.before(), REPLIES);
+                        return;
+                    }
+                    if (outcome instanceof Outcome.Ok) {
+                        placement.assign(slot, Placement.otherThan(shard));
+                        if (bug.is(ShardBug.NEW_ID_AFTER_MOVE)) {
+                            call.id = node.random().nextLong();
+                        }
+                    }
+                    call.mayHaveRun = outcome instanceof Outcome.Unknown
+                            || (call.mayHaveRun && !bug.is(ShardBug.LAST_ERROR_REPORTED));
+                    retry(call);
+                });
     }
 
     private void retry(Call call) {

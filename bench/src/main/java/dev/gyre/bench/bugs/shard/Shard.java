@@ -69,7 +69,8 @@ final class Shard implements Service<Msg, Void> {
         if (earlier != null) {
             return earlier;
         }
-        var result = new Msg.Executed(slot.contents().values().get(request.command().key()));
+        var result =
+                new Msg.Executed(slot.contents().values().get(request.command().key()));
         if (request.command().to() != null) {
             store(new Change(request, null));
         }
@@ -111,7 +112,8 @@ final class Shard implements Service<Msg, Void> {
         if (update != null) {
             var contents = slotOf(update).contents();
             var command = update.command();
-            contents.results().put(update.id(), new Msg.Executed(contents.values().get(command.key())));
+            contents.results()
+                    .put(update.id(), new Msg.Executed(contents.values().get(command.key())));
             contents.values().compute(command.key(), (key, value) -> command.applyTo(value));
         } else if (slot != null) {
             slots.set(slot.id(), slot);

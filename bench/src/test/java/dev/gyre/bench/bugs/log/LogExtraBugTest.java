@@ -7,6 +7,11 @@ import org.junit.jupiter.api.Test;
 class LogExtraBugTest {
     @Test
     void offsetOfAnAcknowledgedRetryIsUsedAgain() {
-        new Schedule<>(Msg.class, LogNode::new).stallDisk(100, 1300, "n0").send(200, "n1").restart(1300, "n0").send(1500, "n2").exposes(LogExtraBug.PENDING_DUPLICATE_ACKNOWLEDGED);
+        new Schedule<>(Msg.class, LogNode::new)
+                .stallDisk(100, 1300, "n0")
+                .send(200, "n1")
+                .restart(1300, "n0")
+                .send(1500, "n2")
+                .exposes(LogExtraBug.PENDING_DUPLICATE_ACKNOWLEDGED);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.host.Application;
 import dev.gyre.core.host.ServiceRole;
 import dev.gyre.core.simulation.ExtraFault;
@@ -15,7 +16,6 @@ import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.SimulatedRole;
 import dev.gyre.core.simulation.Simulation;
-import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.simulation.SimulationRun;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,7 +58,10 @@ public final class Schedule<M> {
     }
 
     public <S> Schedule(Class<M> payloads, ServiceFactory<M, S> factory, int nodeCount) {
-        this(payloads, IntStream.range(0, nodeCount).mapToObj(i -> "n" + i).toList(), arguments -> Simulation.of(payloads, factory).nodes(nodeCount).arguments(arguments));
+        this(
+                payloads,
+                IntStream.range(0, nodeCount).mapToObj(i -> "n" + i).toList(),
+                arguments -> Simulation.of(payloads, factory).nodes(nodeCount).arguments(arguments));
     }
 
     public Schedule(Class<M> payloads, Application application) {
@@ -97,7 +100,8 @@ public final class Schedule<M> {
     public Schedule<M> fill(int at, String node, int count) {
         var write = request("Write", Map.of("key", REGISTER + 1, "value", 0));
         for (int i = 0; i < count; i++) {
-            actions.add((run, history) -> run.after(millis(at), () -> run.client().call(node, write, millis(END - at))));
+            actions.add((run, history) ->
+                    run.after(millis(at), () -> run.client().call(node, write, millis(END - at))));
         }
         return this;
     }
@@ -207,7 +211,10 @@ public final class Schedule<M> {
             // A bug may make replicas differ, and the run must go on until clients see that.
             simulation = simulation.allow(SimulationProblem.SNAPSHOTS_DIFFER);
         }
-        simulation.latency(Latency.constant(millis(10))).chaos(millis(END)).settle(millis(1))
+        simulation
+                .latency(Latency.constant(millis(10)))
+                .chaos(millis(END))
+                .settle(millis(1))
                 .faults(faults)
                 .run(seed, run -> actions.forEach(each -> each.accept(run, history)));
         return history;
@@ -263,7 +270,8 @@ public final class Schedule<M> {
     @SuppressWarnings("unchecked") // all roles of these applications have the same messages
     private static <M> Simulation<M, ?> simulate(Application application, String[] arguments) {
         var roles = application.roles();
-        Simulation<M, ?> simulation = Simulation.of(application, (ServiceRole<M, ?>) roles.getFirst()).arguments(arguments);
+        Simulation<M, ?> simulation =
+                Simulation.of(application, (ServiceRole<M, ?>) roles.getFirst()).arguments(arguments);
         for (var role : roles.subList(1, roles.size())) {
             simulation = simulation.with(SimulatedRole.of(role).arguments(arguments));
         }
