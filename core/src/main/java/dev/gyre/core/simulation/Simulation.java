@@ -203,7 +203,8 @@ public final class Simulation<M, S> {
     }
 
     /**
-     * Sets the value of {@link dev.gyre.core.NodeContext#arguments} on every node. By default there are no arguments.
+     * Sets the value of {@link dev.gyre.core.NodeContext#arguments} on the simulation's own nodes. By default there are no
+     * arguments. Those of other roles come from {@link SimulatedRole#arguments}.
      */
     public Simulation<M, S> arguments(String... newArguments) {
         arguments = List.of(newArguments);
