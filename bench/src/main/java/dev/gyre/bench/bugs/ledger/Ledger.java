@@ -5,7 +5,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The metadata of the current ledger. It includes a checkpoint, so only the entries of the latest ensemble are ever read.
+ * The metadata of the current ledger. It includes a checkpoint, so only the entries of the latest ensemble are ever
+ * read.
  *
  * @param version the number of changes of the metadata so far
  * @param id the number of earlier ledgers

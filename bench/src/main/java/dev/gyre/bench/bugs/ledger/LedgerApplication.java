@@ -4,8 +4,8 @@ import dev.gyre.core.host.Application;
 import dev.gyre.core.host.ServiceRole;
 
 /**
- * Strictly serializable transactions for the workload {@code txn-list-append}, on a log that is replicated like those of
- * Apache BookKeeper. The nodes' argument plants a {@link LedgerBug}.
+ * Strictly serializable transactions for the workload {@code txn-list-append}, on a log that is replicated like those
+ * of Apache BookKeeper. The nodes' argument plants a {@link LedgerBug}.
  *
  * <p>One {@link Broker} at a time writes all transactions to a {@link Ledger}, which {@link Metadata} records. An entry
  * goes to an ensemble of three of the four {@linkplain Bookie bookies}, and is confirmed when two have stored it. A

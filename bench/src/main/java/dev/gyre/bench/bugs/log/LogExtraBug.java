@@ -9,7 +9,7 @@ public enum LogExtraBug implements PlantedBug.Extra<LogBug> {
      * the message is sent again. The sync then fails or the broker loses power, so the acknowledged message is lost and
      * another gets its offset.
      *
-     * <p>Source: apache/pulsar#5218, fixed by apache/pulsar#5243.
+     * <p>Source: apache/pulsar#5218, fixed in part by apache/pulsar#5243.
      */
     PENDING_DUPLICATE_ACKNOWLEDGED
 }

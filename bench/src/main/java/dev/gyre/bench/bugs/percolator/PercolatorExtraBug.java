@@ -9,7 +9,8 @@ public enum PercolatorExtraBug implements PlantedBug.Extra<PercolatorBug> {
      * still gets the reads of the first attempt. The commit is delayed until the lock has expired, and another
      * transaction appends to the key. The retry appends after an element that its own read of the key lacks.
      *
-     * <p>Source: pingcap/tidb#10076, found by Jepsen.
+     * <p>Source: pingcap/tidb#10075 and pingcap/tidb#10076, both found by Jepsen. There the retry follows a conflict or
+     * the loss of the connection to the placement driver.
      */
     RETRY_AFTER_LOST_LOCK
 }
