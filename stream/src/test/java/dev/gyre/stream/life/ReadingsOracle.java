@@ -26,7 +26,7 @@ import java.util.function.Predicate;
  *
  * <p>The engine has two freedoms, which the check reads from the output and verifies. One is where in each partition a
  * version takes over. The other is whether a straggler is late, since that depends on when watermarks travel. A
- * straggler may be late only if earlier readings can have closed its window, and must be accounted for exactly once
+ * straggler may be late only if earlier readings can have closed one of its windows, and must be accounted for exactly once
  * either way.
  */
 final class ReadingsOracle {
@@ -124,7 +124,7 @@ final class ReadingsOracle {
         return true;
     }
 
-    /** Checks that each reading is diverted, or late, or in all of its windows that cannot have been closed. */
+    /** Checks that each reading is diverted, or late for a window that may have been closed, or in all of its windows. */
     private void checkWindows() {
         var unexplained = lastResults();
         var diverted = values(DIVERTED);
@@ -137,12 +137,16 @@ final class ReadingsOracle {
             int timesDiverted = Collections.frequency(diverted, number.toString());
             int timesLate = Collections.frequency(late, number.toString());
             boolean isCounted = false;
-            for (long start : starts(reading.time(), size, slide)) {
+            var starts = starts(reading.time(), size, slide);
+            if (timesLate > 0 && starts.stream().noneMatch(start -> mayBeClosed(start + size, reading))) {
+                wrong.add(reading + " is late although all its windows are open");
+            }
+            for (long start : starts) {
                 var window = ReadingsJob.bounds(reading.sensor(), start, start + size);
                 if (unexplained.getOrDefault(window, new ArrayList<>()).remove(/* element */ number)) {
                     isCounted = true;
-                } else if (timesDiverted == 0 && !mayBeClosed(start + size, reading)) {
-                    wrong.add("the open window of " + window + " lacks " + reading);
+                } else if (timesDiverted + timesLate == 0) {
+                    wrong.add("the window of " + window + " lacks " + reading);
                 }
             }
             if (timesDiverted + timesLate + (isCounted ? 1 : 0) != 1) {
