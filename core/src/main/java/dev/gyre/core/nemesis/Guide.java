@@ -62,6 +62,7 @@ final class Guide {
     private final Optional<RandomGenerator> stragglerRandom;
     private @Nullable Seesaw seesaw;
     private @Nullable Straggler straggler;
+    private @Nullable Interrupter interrupter;
     private boolean hasDrawn;
     private int strikesPerEpisode;
     private int repliesPerEpisode;
@@ -111,6 +112,7 @@ final class Guide {
 
     private void drawRules() {
         hasDrawn = true;
+        interrupter = Interrupter.draw(agenda, faults, random).orElse(null);
         straggler = stragglerRandom
                 .filter(numbers -> !finder.hasOwnTraffic())
                 .flatMap(numbers -> Straggler.draw(target, faults, numbers, prompt))
@@ -205,6 +207,9 @@ final class Guide {
     private void consider(Moment moment) {
         if (isStopped || paidUntilNanos > agenda.nowNanos() + BURST_NANOS) {
             return;
+        }
+        if (interrupter != null && interrupter.strikes(moment)) {
+            pay(1);
         }
         if (straggler != null) {
             if (straggler.strikes(moment)) {

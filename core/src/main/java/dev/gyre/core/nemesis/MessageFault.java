@@ -7,13 +7,16 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * A fault of individual messages. Its targets are either a random share of all messages, or routes such as
- * {@code n0>n1:vote}, each of which selects the messages of one type on one link.
+ * A fault of individual messages. Its targets are a random share of all messages; or routes such as
+ * {@code n0>n1:vote}, each of which selects the messages of one type on one link; or {@code stray:0.2:4000}, which delays single
+ * messages with that probability by up to that many milliseconds.
  *
  * @param atRandom the fault for a random share
  * @param fate what happens to the messages on a route
  */
 record MessageFault(FaultType atRandom, SimulatedNetwork.Fate fate) implements FaultType {
+    static final String STRAY = "stray" + FaultArguments.SEPARATOR;
+
     private record Route(String src, String dest, String type) {
         boolean carries(Letter letter) {
             return type.equals(letter.type()) && src.equals(letter.src()) && dest.equals(letter.dest());
@@ -37,6 +40,12 @@ record MessageFault(FaultType atRandom, SimulatedNetwork.Fate fate) implements F
 
     @Override
     public String inject(FaultTarget target, List<String> what) {
+        if (strays(what)) {
+            var parts = FaultArguments.parts(name(), what, STRAY + "0.2:4000");
+            long millis = (long) FaultArguments.number(name(), parts.getLast());
+            target.network().stray(fate, FaultArguments.number(name(), parts.get(1)), millis * 1_000_000);
+            return "of single messages between nodes, by up to " + millis + " ms";
+        }
         if (!hasRoutes(what)) {
             return atRandom.inject(target, what);
         }
@@ -47,11 +56,15 @@ record MessageFault(FaultType atRandom, SimulatedNetwork.Fate fate) implements F
 
     @Override
     public void heal(FaultTarget target, List<String> what) {
-        if (hasRoutes(what)) {
+        if (hasRoutes(what) || strays(what)) {
             target.network().release(fate);
         } else {
             atRandom.heal(target, what);
         }
+    }
+
+    private boolean strays(List<String> what) {
+        return fate != SimulatedNetwork.Fate.LOST && what.size() == 1 && what.getFirst().startsWith(STRAY);
     }
 
     private static boolean hasRoutes(List<String> what) {

@@ -11,6 +11,17 @@ import java.util.List;
  * @param isRoutine whether a client's request has led to the step, in a cluster that also has elections or other
  *     traffic of its own
  * @param hasServed whether the step has given a client a result
+ * @param work the work on its disk that the node has not finished
  * @param sent the messages that the step has sent to other nodes
  */
-record Moment(String node, long signature, double rarity, boolean isRoutine, boolean hasServed, List<Letter> sent) {}
+record Moment(String node, long signature, double rarity, boolean isRoutine, boolean hasServed, Work work, List<Letter> sent) {
+    /** The work on its disk that a node is in the middle of. */
+    enum Work {
+        /** None that takes several steps. */
+        NONE,
+        /** The node has just restarted. */
+        RECOVERY,
+        /** The step has created, renamed or deleted a file. */
+        FILES
+    }
+}

@@ -21,6 +21,9 @@ final class MomentFinder implements SimulatedNetwork.Observer {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final double REQUESTED_SHARE_MAX = 0.8;
 
+    /** The number of moments after a restart that count as its recovery. */
+    private static final int RECOVERY_MOMENTS = 3;
+
     private final Agenda agenda;
     private final Consumer<Moment> listener;
     private final Map<String, NodeState> states = new LinkedHashMap<>();
@@ -40,6 +43,9 @@ final class MomentFinder implements SimulatedNetwork.Observer {
         private boolean isDeliveryRequested;
         private boolean isWriteRequested;
         private boolean isUnsynced;
+        private int incarnation = 1;
+        private int recoveryMomentsLeft;
+        private long folderChanges;
     }
 
     MomentFinder(Agenda agenda, List<String> nodes, Consumer<Moment> listener) {
@@ -70,7 +76,7 @@ final class MomentFinder implements SimulatedNetwork.Observer {
         }
     }
 
-    /** Passes a step to the listener if it has sent something or begun to write. */
+    /** Passes a step to the listener if it has sent something, begun to write, changed the folder or restarted the node. */
     void stepped(SimulatedNode<?, ?> node) {
         var state = states.get(node.id());
         if (state == null) {
@@ -90,7 +96,17 @@ final class MomentFinder implements SimulatedNetwork.Observer {
             requestedPeerMessages += state.toPeers.size();
             state.sentNumbers.forEach(requested::set);
         }
-        if ((beginsWrite || state.hasAnswered || !state.toPeers.isEmpty()) && !agenda.isSuspended()) {
+        boolean restarts = node.incarnation() > state.incarnation;
+        if (restarts) {
+            state.incarnation = node.incarnation();
+            state.recoveryMomentsLeft = RECOVERY_MOMENTS;
+        }
+        boolean changesFolder = node.folderChanges() > state.folderChanges;
+        state.folderChanges = node.folderChanges();
+        if ((beginsWrite || restarts || changesFolder || state.hasAnswered || !state.toPeers.isEmpty()) && !agenda.isSuspended()) {
+            var work = state.recoveryMomentsLeft-- > 0
+                    ? Moment.Work.RECOVERY
+                    : changesFolder ? Moment.Work.FILES : Moment.Work.NONE;
             long signature = signature(node, state);
             double perSecond = counts.merge(signature, 1, Integer::sum) / (1 + agenda.nowNanos() / NANOS_PER_SECOND);
             // Frequent steps are heartbeats in a cluster with traffic of its own, and the protocol itself in any other.
@@ -101,6 +117,7 @@ final class MomentFinder implements SimulatedNetwork.Observer {
                     rarity,
                     isRequested && hasOwnTraffic(),
                     state.hasServed,
+                    work,
                     List.copyOf(state.toPeers)));
         }
         state.toPeers.clear();

@@ -14,6 +14,10 @@ final class Noise {
 
     /** Returns the targets of a fault of messages in half of the runs, and otherwise an empty result. */
     static Optional<List<String>> draw(String fault, RandomGenerator random) {
+        if ((fault.equals(Faults.REORDER) || fault.equals(Faults.DUPLICATE)) && random.nextInt(3) == 0) {
+            long delayMillis = (long) Draws.logUniform(random, 1_000, 10_000);
+            return Optional.of(List.of(MessageFault.STRAY + share(random, 0.1, 0.8) + FaultArguments.SEPARATOR + delayMillis));
+        }
         if (random.nextBoolean()) {
             return Optional.empty();
         }

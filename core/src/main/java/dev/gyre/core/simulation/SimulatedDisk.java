@@ -152,6 +152,11 @@ final class SimulatedDisk {
         }
     }
 
+    /** Returns how often a file has been created, renamed or deleted. */
+    long nameChanges() {
+        return namesSettled + unsynced.size();
+    }
+
     /** Returns whether a sync is in progress. */
     boolean isSyncing() {
         return !pendingSyncs.isEmpty();

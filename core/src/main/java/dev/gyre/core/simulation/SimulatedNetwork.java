@@ -64,6 +64,7 @@ public final class SimulatedNetwork {
     private final SortedMap<String, List<Runnable>> clogged = new TreeMap<>();
     private final SortedMap<String, NarrowPipe> narrowed = new TreeMap<>();
     private final List<Interception> interceptions = new ArrayList<>();
+    private final Map<Fate, StrayMessages> strays = new EnumMap<>(Fate.class);
     private final Map<Fate, Set<String>> spared = new EnumMap<>(Fate.class);
     private Predicate<Letter> isRemote = letter -> false;
     private Predicate<Letter> isDeclared = letter -> true;
@@ -219,16 +220,21 @@ public final class SimulatedNetwork {
 
     @SuppressWarnings("EnumOrdinal") // only tells the dice of the fates apart
     private boolean befalls(Fate fate, double probability, Letter letter) {
-        if (probability <= 0 || !isNamedNode(letter.src()) || !isNamedNode(letter.dest())) {
-            return false;
-        }
-        var exempt = spared.getOrDefault(fate, Collections.emptySet());
-        return !exempt.contains(letter.src())
-                && !exempt.contains(letter.dest())
+        return probability > 0
+                && mayBefall(fate, letter)
                 && about(letter, 1 + fate.ordinal()).nextDouble() < probability;
     }
 
-    /** Returns the dice for one of the decisions about a message: its latency, which has the number 0, a fate, or its connection. */
+    private boolean mayBefall(Fate fate, Letter letter) {
+        var exempt = spared.getOrDefault(fate, Collections.emptySet());
+        return isNamedNode(letter.src())
+                && isNamedNode(letter.dest())
+                && !exempt.contains(letter.src())
+                && !exempt.contains(letter.dest())
+                && !(fate == Fate.REPEATED && isRemote.test(letter));
+    }
+
+    /** Returns the dice for one of the decisions about a message: its latency, which has the number 0, a fate, its connection, or its straying. */
     private Dice about(Letter letter, int decision) {
         int link = 8191 * letter.src().hashCode() + letter.dest().hashCode();
         return random.about(31 * (31 * link + letter.type().hashCode()) + decision);
@@ -292,7 +298,7 @@ public final class SimulatedNetwork {
             return;
         }
         schedule(number, letter);
-        if (befalls(Fate.REPEATED, duplication, letter) && !isRemote.test(letter)) {
+        if (befalls(Fate.REPEATED, duplication, letter)) {
             schedule(number, letter);
         }
     }
@@ -368,12 +374,30 @@ public final class SimulatedNetwork {
         if (!interceptions.isEmpty() && !passesInterceptions(number, letter, copy)) {
             return;
         }
+        if (!strays.isEmpty() && goesAstray(number, letter, copy)) {
+            return;
+        }
         var pipe = narrowed.isEmpty() ? null : narrowed.get(link(letter.src(), letter.dest()));
         if (pipe == null) {
             deliver(number, letter, copy);
         } else {
             pipe.transmit(ENVELOPE_BYTES + copy.json().orElse("").length(), () -> deliver(number, letter, copy));
         }
+    }
+
+    /** Returns whether a message arrives only later. A duplicate of it may do so in any case. */
+    private boolean goesAstray(long number, Letter letter, Letter copy) {
+        if (strays(Fate.HELD, letter, () -> deliver(number, letter, copy))) {
+            return true;
+        }
+        var late = strays.containsKey(Fate.REPEATED) ? copy.copy() : copy;
+        var unused = strays(Fate.REPEATED, letter, () -> deliver(number, letter, late));
+        return false;
+    }
+
+    private boolean strays(Fate fate, Letter letter, Runnable delivery) {
+        var messages = strays.get(fate);
+        return messages != null && mayBefall(fate, letter) && messages.delays(letter, delivery);
     }
 
     private boolean passesInterceptions(long number, Letter letter, Letter copy) {
@@ -569,7 +593,22 @@ public final class SimulatedNetwork {
     }
 
     /**
-     * Ends the interceptions with this fate, and immediately delivers the messages that they have kept.
+     * Delays single messages between nodes, or duplicates of them, for long. They arrive when their receiver begins a new exchange.
+     *
+     * @param share the probability that a message strays, if no other of its type does on its link
+     * @hidden
+     * @since 0.6.0
+     */
+    @Internal
+    public void stray(Fate fate, double share, long delayMaxNanos) {
+        int decision = fate == Fate.HELD ? -2 : -3;
+        strays.put(
+                fate,
+                new StrayMessages(timeline, share, delayMaxNanos, letter -> about(letter, decision), this::connects));
+    }
+
+    /**
+     * Ends the interceptions and the straying with this fate, and immediately delivers the messages that they have kept.
      *
      * @hidden
      * @since 0.4.0
@@ -579,6 +618,7 @@ public final class SimulatedNetwork {
         var ended = interceptions.stream().filter(it -> it.fate == fate).toList();
         interceptions.removeIf(it -> it.fate == fate);
         ended.forEach(interception -> interception.deliveries.forEach(Runnable::run));
+        Optional.ofNullable(strays.remove(fate)).ifPresent(StrayMessages::releaseAll);
     }
 
     /**

@@ -437,6 +437,15 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
     }
 
     /**
+     * Returns how often the node has created, renamed or deleted a file.
+     *
+     * @since 0.6.0
+     */
+    public long folderChanges() {
+        return disk.nameChanges();
+    }
+
+    /**
      * Returns whether all that the node has written is durable, and it knows that. A service may hold further writes back until
      * it learns that a sync has completed.
      */
