@@ -109,9 +109,6 @@ class CatalogueTest {
             script.expect(create(script, "created"), DONE);
             put(script, name, "1", Optional.empty());
             script.then(() -> Script.NODES.forEach(id -> tenants.wipe(id, name + ".")));
-            // A heartbeat that is still on its way would make a node wait to be added, and report only no-leader.
-            script.then(() -> Script.NODES.forEach(id -> script.simulation().inject(new Fault.Crash(id))));
-            script.pause(Duration.ofSeconds(1));
             script.restartAll();
             script.pause(A_WHILE);
             script.then(() -> {

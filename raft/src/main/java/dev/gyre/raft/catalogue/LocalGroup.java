@@ -141,6 +141,25 @@ final class LocalGroup<E> implements Placement {
         return withheld != null && log.hasCaughtUp() && recordedNumber() != 0 && raft().isRunning() && awaitsRecord();
     }
 
+    /**
+     * Returns whether this node is a recorded member without a log, which has joined on the word of a leader that is gone. That
+     * leader's last heartbeat may have outlived all logs of the group.
+     */
+    boolean isStranded() {
+        if (!hasHeardLeader || placedWith.isPresent() || !log.hasCaughtUp() || !raft().isRunning()) {
+            return false;
+        }
+        var core = raft().status().core();
+        return core.last().index() == 0
+                && core.leadership().leader().isEmpty()
+                && log.state()
+                        .get(name)
+                        .filter(group -> !group.dropped()
+                                && !group.awaitsFounding()
+                                && group.members().isVoter(self))
+                        .isPresent();
+    }
+
     /** Returns the number of the group whose log this node has, or 0 if that is not known. */
     long number() {
         return raft().isRunning() ? raft().groupNumber() : 0;
