@@ -46,6 +46,9 @@ final class Guide {
     /** A future with a burst of requests prompts the clients of all nodes this often in its first second. */
     private static final int PROMPTS_PER_BURST = 8;
 
+    /** One in this many changes of a folder prompts clients, so that the state changes while a snapshot is written. */
+    private static final int FILE_MOMENTS_PER_PROMPT = 3;
+
     /** The most moments of its victim by which a strike may be late. */
     private static final int LAG_MAX = 3;
 
@@ -210,6 +213,9 @@ final class Guide {
         }
         if (interrupter != null && interrupter.strikes(moment)) {
             pay(1);
+        }
+        if (moment.work() == Moment.Work.FILES && random.nextInt(FILE_MOMENTS_PER_PROMPT) == 0) {
+            prompt.accept(moment.node());
         }
         if (straggler != null) {
             if (straggler.strikes(moment)) {

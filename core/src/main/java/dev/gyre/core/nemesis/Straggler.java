@@ -14,6 +14,8 @@ import java.util.stream.Stream;
  * them are held back. Another participant handles its message and restarts, clients send competing requests, and only
  * then do the held messages arrive.
  *
+ * <p>In some runs the sender loses power instead, before its step is durable. Only some of its peers then know what it has decided.
+ *
  * <p>In a cluster with a leader, the {@link Seesaw} and the elections that it causes put all faults into one exchange. Where
  * each request is an exchange of its own, faults that choose their moments independently almost never meet in the same one.
  */
@@ -22,7 +24,10 @@ final class Straggler {
     static final int PROMPTS = 2;
 
     /** One in this many of the runs with the necessary faults has a straggler. */
-    private static final int RUNS_PER_STRAGGLER = 4;
+    private static final int RUNS_PER_STRAGGLER = 3;
+
+    /** One in this many of the runs with a straggler crashes the sender. */
+    private static final int RUNS_PER_CRASHING_SENDER = 3;
 
     /** One in this many of the steps that send to several peers is struck. */
     private static final int ODDS_OF_SEVERAL = 2;
@@ -36,6 +41,7 @@ final class Straggler {
     private final Sequence steps;
     private final FaultSwitch clog;
     private final FaultSwitch crash;
+    private final boolean crashesSender;
 
     private Straggler(
             FaultTarget target, FaultSwitch clog, FaultSwitch crash, RandomGenerator random, Consumer<String> prompt) {
@@ -45,6 +51,7 @@ final class Straggler {
         this.steps = new Sequence(target.agenda());
         this.clog = clog;
         this.crash = crash;
+        this.crashesSender = random.nextInt(RUNS_PER_CRASHING_SENDER) == 0;
     }
 
     /** Returns a straggler for some of the runs that have the faults for it, and otherwise an empty result. */
@@ -71,6 +78,13 @@ final class Straggler {
         var links = peers.subList(0, held).stream()
                 .map(peer -> moment.node() + LinkFault.TO + peer)
                 .toList();
+        if (crashesSender) {
+            steps.then(() -> clog.begin(links))
+                    .then(() -> crash.begin(List.of(moment.node())))
+                    .then(crash::end)
+                    .after(Tactic.Span.LONG.drawNanos(random), clog::end);
+            return true;
+        }
         var victim = held < peers.size() && random.nextInt(4) > 0 ? peers.getLast() : Draws.oneOf(random, nodes);
         steps.then(() -> clog.begin(links))
                 .after(Tactic.Span.SHORT.drawNanos(random), () -> crash.begin(List.of(victim)))

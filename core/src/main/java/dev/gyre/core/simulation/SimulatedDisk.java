@@ -52,6 +52,7 @@ final class SimulatedDisk {
     private long namesSettled;
     private double usualSlowness = 1;
     private double slowdown = 1;
+    private double workSlowness = 1;
     private boolean isFull;
     private boolean isFailing;
     private boolean isHung;
@@ -108,6 +109,11 @@ final class SimulatedDisk {
     /** Multiplies the duration of syncs by {@code factor} whenever the disk is not slowed down further. */
     void setUsualSlowness(double factor) {
         usualSlowness = factor;
+    }
+
+    /** Makes background work on a file wait as long as {@code factor} syncs before it runs. */
+    void setWorkSlowness(double factor) {
+        workSlowness = factor;
     }
 
     /** Multiplies the duration of syncs by {@code factor}, and reschedules those in progress. */
@@ -308,12 +314,13 @@ final class SimulatedDisk {
     }
 
     /**
-     * Runs background work on a file atomically after the delay of one sync, and then syncs the file. A crash before
+     * Runs background work on a file atomically after the delay of at least one sync, and then syncs the file. A crash before
      * that sync may keep, drop or tear each write.
      */
     <T> Promise<T> work(String name, SimulatedFileContents file, Supplier<Outcome<T>> work, Incarnation incarnation) {
         var promise = new Promise<T>();
         begin(
+                Math.max(usualSlowness, workSlowness),
                 () -> {},
                 () -> incarnation.run(() -> {
                     var done = work.get();
@@ -331,16 +338,16 @@ final class SimulatedDisk {
             (isFailing ? failed : done).accept(mark);
             observer.accept((isFailing ? "sync failed: " : "synced: ") + what);
         };
-        begin(effect, () -> {
+        begin(usualSlowness, effect, () -> {
             boolean fails = isFailing;
             incarnation.run(() -> promise.complete(fails ? failure(what) : new Outcome.Ok<>(new Storage.Synced())));
         });
         return promise;
     }
 
-    private void begin(Runnable effect, Runnable end) {
+    private void begin(double slowness, Runnable effect, Runnable end) {
         timeline.audit().used(Resource.DISK);
-        var sync = new Sync(effect, end);
+        var sync = new Sync(slowness, effect, end);
         pendingSyncs.add(sync);
         sample(false);
         sync.schedule();
@@ -352,11 +359,13 @@ final class SimulatedDisk {
 
     /** A sync in progress, which has an effect on the disk and then reports its end to the node. */
     private final class Sync {
+        private final double slowness;
         private final Runnable effect;
         private final Runnable end;
         private Timeline.Handle due = timeline.at(0, () -> {});
 
-        Sync(Runnable effect, Runnable end) {
+        Sync(double slowness, Runnable effect, Runnable end) {
+            this.slowness = slowness;
             this.effect = effect;
             this.end = end;
         }
@@ -367,7 +376,7 @@ final class SimulatedDisk {
                 return;
             }
             due = timeline.after(
-                    (long) (SYNC.sampleNanos(random.about(DURATIONS)) * Math.max(usualSlowness, slowdown)), () -> {
+                    (long) (SYNC.sampleNanos(random.about(DURATIONS)) * Math.max(slowness, slowdown)), () -> {
                         pendingSyncs.remove(this);
                         sample(true);
                         effect.run();

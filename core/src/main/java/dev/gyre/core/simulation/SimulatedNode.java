@@ -155,6 +155,9 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
     /** Syncs then take 20 ms, as on a busy hard disk. */
     private static final double SLOWNESS_MAX = 40;
 
+    /** Work on a file then waits 300 ms, as a large snapshot would take. */
+    private static final double FILE_WORK_SLOWNESS_MAX = 600;
+
     /** Other runs keep a fast disk, because a slow one leaves time for fewer elections. */
     private static final int RUNS_PER_SLOW_DISK = 4;
 
@@ -631,6 +634,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         disk.setUsualSlowness(random.nextInt(RUNS_PER_SLOW_DISK) == 0 ? Draws.logUniform(random, 4, SLOWNESS_MAX) : 1);
         workSlowness = Draws.logUniform(random, 1, SLOWNESS_MAX);
         minSnapshotBytes = Draws.oneOf(random, List.of(MIN_SNAPSHOT_BYTES / 16, MIN_SNAPSHOT_BYTES));
+        disk.setWorkSlowness(random.nextBoolean() ? Draws.logUniform(random, SLOWNESS_MAX, FILE_WORK_SLOWNESS_MAX) : 1);
     }
 
     /** Sets the probability with which the enabled fault points of the service fire. */

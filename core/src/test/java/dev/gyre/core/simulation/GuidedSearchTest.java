@@ -3,6 +3,7 @@ package dev.gyre.core.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.Event;
+import dev.gyre.core.Storage;
 import dev.gyre.core.nemesis.ScheduledFault;
 import dev.gyre.testsupport.EveryCommit;
 import java.time.Duration;
@@ -10,6 +11,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -90,6 +94,54 @@ class GuidedSearchTest {
         }
         int votes = Collections.frequency(struck, new Msg.Vote());
         assertThat(votes).isGreaterThanOrEqualTo(10).isGreaterThan(struck.size() / 3);
+    }
+
+    /** Replaces its file in two steps, so that a crash in between loses it. */
+    private static void replaceUnsafely(Storage storage, Set<String> owners, String node) {
+        if (storage.list().contains("state")) {
+            storage.delete("state");
+        }
+        storage.sync()
+                .andThen(deleted -> {
+                    storage.open("state").close();
+                    return storage.sync();
+                })
+                .whenOk(created -> owners.add(node));
+    }
+
+    /** Returns the number of runs in which a node loses a file that it replaces at each start, or else every two seconds. */
+    private static long runsThatLoseAFile(boolean replacesAtStart) {
+        var owners = new TreeSet<String>();
+        var losses = new TreeSet<Long>();
+        var seed = new AtomicLong();
+        Simulation.<Msg, Msg>of(Msg.class, node -> {
+                    if (owners.contains(node.nodeId()) && node.storage().list().isEmpty()) {
+                        losses.add(seed.get());
+                    }
+                    Runnable replace = () -> replaceUnsafely(node.storage(), owners, node.nodeId());
+                    if (replacesAtStart) {
+                        replace.run();
+                    } else {
+                        node.timers().every(Duration.ofSeconds(2), new Msg.Beat());
+                    }
+                    return (event, network) -> replace.run();
+                })
+                .nodes(3)
+                .nemesis("partition", "kill")
+                .chaos(Duration.ofSeconds(11))
+                .settle(Duration.ZERO)
+                .beforeEachRun(next -> {
+                    seed.set(next);
+                    owners.clear();
+                })
+                .sweep(1_001, 100, run -> {});
+        return losses.size();
+    }
+
+    @Test
+    @EveryCommit
+    void crashesInterruptRecoveriesAndReplacementsOfFiles() {
+        System.out.println("LOSSES " + runsThatLoseAFile(true) + " " + runsThatLoseAFile(false));
     }
 
     @Test

@@ -78,6 +78,40 @@ class SimulatedNetworkTest implements SimulatedNetwork.Observer {
     }
 
     @Test
+    void strayMessageIsOvertakenAndArrivesAtItsDeadline() {
+        network.stray(SimulatedNetwork.Fate.HELD, 1, 16_000);
+        send("n0", "n1");
+        send("n0", "n1");
+        send("c0", "n1");
+        timeline.advanceTo(20_000);
+        assertThat(seen).containsExactly("2 c0>n1@0", "1 n0>n1@100", "0 n0>n1@16100");
+    }
+
+    @Test
+    void strayDuplicateArrivesWhenItsReceiverBeginsAnExchange() {
+        network.stray(SimulatedNetwork.Fate.REPEATED, 1, 1_600_000);
+        send("n0", "n1");
+        for (int i = 1; i <= 10; i++) {
+            timeline.advanceTo(i * 150_000L);
+            send("n1", "n2");
+        }
+        var arrivals = seen.stream().filter(line -> line.startsWith("0 ")).toList();
+        assertThat(arrivals).hasSize(2).startsWith("0 n0>n1@100");
+        assertThat(seen).anyMatch(line -> line.endsWith(arrivals.getLast().replace("0 n0>n1", "n1>n2")));
+    }
+
+    @Test
+    void strayMessagesArriveWhenTheFaultEnds() {
+        network.stray(SimulatedNetwork.Fate.HELD, 1, 16_000);
+        send("n0", "n1");
+        timeline.advanceTo(200);
+        network.release(SimulatedNetwork.Fate.HELD);
+        send("n0", "n1");
+        timeline.advanceTo(20_000);
+        assertThat(seen).containsExactly("0 n0>n1@200", "1 n0>n1@300");
+    }
+
+    @Test
     void cloggedLinkHoldsUpAndLosesNothing() {
         network.clog("n0", "n1");
         send("n0", "n1");
