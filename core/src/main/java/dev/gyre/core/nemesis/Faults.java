@@ -239,9 +239,9 @@ public final class Faults {
         return CRASHING.contains(name);
     }
 
-    /** Returns whether a guided run aims this fault at steps of the nodes. */
+    /** Returns whether a guided run times this fault: it aims it at steps of the nodes, or makes it {@link Noise}. */
     public static boolean canBeGuided(String name) {
-        return !Tactic.of(name).isEmpty();
+        return name.equals(DUPLICATE) || !Tactic.of(name).isEmpty();
     }
 
     /** Draws the faults of a guided run from allowed ones, of which at least one can be guided. */

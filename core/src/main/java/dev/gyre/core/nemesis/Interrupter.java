@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  */
 final class Interrupter {
     /** One in this many of the runs with a crash has an interrupter. */
-    private static final int RUNS_PER_INTERRUPTER = 2;
+    private static final int RUNS_PER_INTERRUPTER = 3;
 
     /** The latest crash after a step, which is about the time of a few syncs. */
     private static final double DELAY_MAX_NANOS = 2e7;

@@ -10,26 +10,33 @@ import java.util.random.RandomGenerator;
  * own, as in a transaction, they disturb many exchanges at once, while a rule disturbs one at a time.
  */
 final class Noise {
+    /** One in this many runs with reordering has stray messages. Unlike stray duplicates, they also hold up elections. */
+    private static final int RUNS_PER_STRAY = 5;
+
     private Noise() {}
 
-    /** Returns the targets of a fault of messages in half of the runs, and otherwise an empty result. */
+    /** Returns the targets of a fault of messages, or an empty result if the fault should rather be aimed. */
     static Optional<List<String>> draw(String fault, RandomGenerator random) {
-        if ((fault.equals(Faults.REORDER) || fault.equals(Faults.DUPLICATE)) && random.nextInt(3) == 0) {
-            long delayMillis = (long) Draws.logUniform(random, 1_000, 10_000);
-            return Optional.of(List.of(MessageFault.STRAY + share(random, 0.1, 0.8) + FaultArguments.SEPARATOR + delayMillis));
-        }
-        if (random.nextBoolean()) {
-            return Optional.empty();
-        }
-        return switch (fault) {
-            case Faults.LOSS -> Optional.of(List.of(share(random, 0.02, 0.15)));
-            case Faults.DUPLICATE -> Optional.of(List.of(share(random, 0.1, 0.5)));
+        Optional<String> target = switch (fault) {
+            case Faults.LOSS -> random.nextBoolean() ? Optional.of(share(random, 0.02, 0.15)) : Optional.empty();
+            case Faults.DUPLICATE -> Optional.of(random.nextBoolean() ? strays(random) : share(random, 0.1, 0.5));
             case Faults.REORDER -> {
+                if (random.nextInt(RUNS_PER_STRAY) == 0) {
+                    yield Optional.of(strays(random));
+                }
                 long delayMillis = (long) Draws.logUniform(random, 400, 2_000); // about a timeout
-                yield Optional.of(List.of(share(random, 0.05, 0.3) + FaultArguments.SEPARATOR + delayMillis));
+                yield random.nextBoolean()
+                        ? Optional.of(share(random, 0.05, 0.3) + FaultArguments.SEPARATOR + delayMillis)
+                        : Optional.empty();
             }
             default -> Optional.empty();
         };
+        return target.map(List::of);
+    }
+
+    private static String strays(RandomGenerator random) {
+        long delayMillis = (long) Draws.logUniform(random, 1_000, 10_000); // some elections
+        return MessageFault.STRAY + share(random, 0.1, 0.8) + FaultArguments.SEPARATOR + delayMillis;
     }
 
     private static String share(RandomGenerator random, double min, double max) {

@@ -28,9 +28,7 @@ enum Tactic {
     RESTART(Faults.KILL_PROCESS, Span.INSTANT),
     /** Restarts all nodes while their messages are in flight. */
     REBOOT_ALL("power", Span.INSTANT),
-    /** Lets the node run for a few more steps, none of which becomes durable. */
-    LOSE_WRITES(Faults.LOST_WRITES, Span.SHORT),
-    /** Does the same for so long that other requests can see what will be lost. */
+    /** Lets the node run on while nothing becomes durable, so that other requests can see what it will lose. */
     STALL(Faults.LOST_WRITES, Span.LONG),
     /** Suspends the node in the middle of an exchange. */
     PAUSE(Faults.PAUSE, Span.LONG),
@@ -41,9 +39,7 @@ enum Tactic {
     /** Holds back messages of one type, while others overtake them. */
     HOLD(Faults.REORDER, Span.LONG),
     /** Loses messages of one type. */
-    DROP(Faults.LOSS, Span.LONG),
-    /** Delivers messages of one type again when they are out of date. */
-    REPEAT(Faults.DUPLICATE, Span.LONG);
+    DROP(Faults.LOSS, Span.LONG);
 
     private static final double JUMP_MIN_MILLIS = 300;
     private static final double JUMP_MAX_MILLIS = 5_000;
@@ -83,11 +79,6 @@ enum Tactic {
         return Stream.of(values()).filter(tactic -> tactic.fault.equals(fault)).toList();
     }
 
-    /** Returns the kinds of faults that can be aimed. */
-    static List<String> faults() {
-        return Stream.of(values()).map(tactic -> tactic.fault).distinct().toList();
-    }
-
     /** Returns whether the others have to replace a leader that is struck. */
     boolean deposes() {
         return this == ISOLATE || this == KILL || this == PAUSE || this == REBOOT_ALL;
@@ -113,14 +104,14 @@ enum Tactic {
                 some(peers, random).map(peer -> node + LinkFault.TO + peer).toList();
             case DEAFEN ->
                 some(peers, random).map(peer -> peer + LinkFault.TO + node).toList();
-            case REBOOT, KILL, RESTART, LOSE_WRITES, STALL, PAUSE -> List.of(node);
+            case REBOOT, KILL, RESTART, STALL, PAUSE -> List.of(node);
             case REWIND -> WallClockFault.target(node, random);
             case REBOOT_ALL -> nodes;
             case HURRY_PEER -> {
                 long millis = (long) Draws.logUniform(random, JUMP_MIN_MILLIS, JUMP_MAX_MILLIS);
                 yield ClockFault.target(peers.isEmpty() ? node : peers.getFirst(), millis, 1);
             }
-            case HOLD, DROP, REPEAT -> routes(random.nextBoolean() ? List.of(node) : nodes, sent, random);
+            case HOLD, DROP -> routes(random.nextBoolean() ? List.of(node) : nodes, sent, random);
         };
     }
 
