@@ -8,7 +8,6 @@ import dev.gyre.core.search.Subject;
 import dev.gyre.core.search.World;
 import dev.gyre.core.simulation.SimulatedWorkload;
 import dev.gyre.workloads.engine.RunPlan;
-import dev.gyre.workloads.operator.OperatorFaults;
 import dev.gyre.workloads.result.Availability;
 import dev.gyre.workloads.spec.Topology;
 import dev.gyre.workloads.spec.Workloads;
@@ -132,7 +131,7 @@ public final class Workload extends SimulatedWorkload {
     @Internal
     @Override
     protected Subject<?> on(ClusterSpec<?, ?> cluster) {
-        cluster.faults().requireKnown(OperatorFaults.names());
+        cluster.faults().requireKnown(TestSpec.FURTHER_FAULTS);
         for (var fault : cluster.faults().named()) {
             if (Faults.scenarioNames().contains(fault)) {
                 throw new IllegalArgumentException("the fault \"" + fault

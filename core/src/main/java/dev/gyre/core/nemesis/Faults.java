@@ -21,6 +21,12 @@ public final class Faults {
     /** The fault that kills nodes and empties their disks, whatever is lost by that. */
     public static final String KILL_WIPE = "kill-wipe";
 
+    /** The fault in which an operator empties the disk of one member while the others have the data. */
+    public static final String WIPE = "wipe";
+
+    /** The fault in which an operator removes a member, and later adds it again. */
+    public static final String MEMBERSHIP = "membership";
+
     /** The fault that corrupts the durable data of one simulated node. */
     public static final String FLIPPED_BIT = "flipped-bit";
 
@@ -95,7 +101,7 @@ public final class Faults {
 
     /** The faults after which a node may have to restart. */
     private static final List<String> CRASHING = List.of(
-            KILL, "power", "leader", "ambush", "full-disk", "failed-sync", LOST_WRITES, KILL_PROCESS, RESTART, UPGRADE);
+            KILL, "power", "leader", "ambush", "full-disk", "failed-sync", LOST_WRITES, KILL_PROCESS, RESTART, UPGRADE, KILL_WIPE, WIPE);
 
     private static final List<FaultType> ANYWHERE = List.of(
             new PartitionFault(),
@@ -234,7 +240,7 @@ public final class Faults {
         };
     }
 
-    /** Returns whether a fault of {@code all} may make a node lose what it has in memory. */
+    /** Returns whether a fault may make a node lose what it has in memory. */
     public static boolean mayCrash(String name) {
         return CRASHING.contains(name);
     }

@@ -3,7 +3,6 @@ package dev.gyre.core.search;
 import dev.gyre.core.harness.ShrinkBudget;
 import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.nemesis.ScheduledFault;
-import dev.gyre.core.simulation.Reduction;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

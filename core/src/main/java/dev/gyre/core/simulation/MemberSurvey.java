@@ -1,10 +1,10 @@
 package dev.gyre.core.simulation;
 
+import java.util.function.Predicate;
 import dev.gyre.core.Administration;
 import dev.gyre.core.Outcome;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -12,12 +12,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The simulated operator's knowledge of the cluster: who the voters are, and which of them have yet to catch up. It
+ * The operator's knowledge of the cluster: who the voters are, and which of them have yet to catch up. It
  * comes only from the answers of running nodes. Questions are asked in numbered rounds, so that an answer to a question
  * that was asked before a change is not mistaken for the result of that change.
  */
 final class MemberSurvey {
-    private final Map<String, SimulatedNode<?, ?>> machines;
+    private final List<String> machines;
+    private final Operators.Access access;
     private final SortedMap<String, Backlog> recovering = new TreeMap<>();
     private List<String> voters;
     private Optional<String> leader = Optional.empty();
@@ -33,7 +34,8 @@ final class MemberSurvey {
     private record Backlog(long afterRound, OptionalLong index) {}
 
     /** The founders count as recovering: a founder that has never had any data is no better than a wiped one. */
-    MemberSurvey(Map<String, SimulatedNode<?, ?>> machines, List<String> founders) {
+    MemberSurvey(List<String> machines, List<String> founders, Operators.Access access) {
+        this.access = access;
         this.machines = machines;
         this.voters = founders;
         expectToCatchUp(founders);
@@ -77,8 +79,7 @@ final class MemberSurvey {
             return;
         }
         long asked = ++round;
-        machines.forEach((id, node) ->
-                node.administer(service -> service.members().whenDone(outcome -> {
+        machines.forEach(id -> access.administer(id, service -> service.members().whenDone(outcome -> {
                     if (outcome instanceof Outcome.Ok<Administration.Members>(var members) && asked > answeredRound) {
                         confirmed(asked, id, members);
                     }
@@ -96,18 +97,17 @@ final class MemberSurvey {
     }
 
     private boolean hasReached(String member, OptionalLong index) {
-        var node = machines.get(member);
-        return node != null && index.isPresent() && node.progress().orElse(-1) >= index.getAsLong();
+        return machines.contains(member) && index.isPresent() && access.progress(member).orElse(-1) >= index.getAsLong();
     }
 
     /** Describes the voters and their progress, for the message of a failure. */
-    String describe() {
+    String describe(Predicate<String> isUp) {
         var text = new StringBuilder("the voters were last confirmed as " + voters);
-        machines.forEach((id, node) -> {
-            if (voters.contains(id) || node.isUp()) {
-                var progress = node.progress();
+        machines.forEach(id -> {
+            if (voters.contains(id) || isUp.test(id)) {
+                var progress = access.progress(id);
                 var state = progress.isPresent() ? "is at " + progress.getAsLong() : "is starting or recovering";
-                text.append("; ").append(id).append(' ').append(node.isUp() ? state : "is down");
+                text.append("; ").append(id).append(' ').append(isUp.test(id) ? state : "is down");
             }
         });
         return text.toString();

@@ -15,6 +15,9 @@ import java.util.stream.Stream;
  * @param application the description from which they come, if there is one
  */
 record Roles(Optional<SimulatedRole<?, ?>> own, List<SimulatedRole<?, ?>> others, Optional<Application> application) {
+    /** The faults that a scenario can have besides those that {@link Faults} lists for every test. */
+    static final List<String> FURTHER_FAULTS = Stream.concat(Faults.scenarioNames().stream(), Operators.FAULTS.stream()).toList();
+
     static final Roles NONE = new Roles(Optional.empty(), List.of(), Optional.empty());
 
     Roles withOwn(Optional<SimulatedRole<?, ?>> role) {
@@ -69,6 +72,13 @@ record Roles(Optional<SimulatedRole<?, ?>> own, List<SimulatedRole<?, ?>> others
 
     boolean isOwn(SimulatedRole<?, ?> role) {
         return own.filter(it -> it.name().equals(role.name())).isPresent();
+    }
+
+    /** Returns whether the nodes of a role form a cluster of their own, which an operator can administer. */
+    boolean isCluster(String name) {
+        return named(name)
+                .map(role -> !role.isStub() && (isOwn(role) || role.givenPeers().isEmpty()))
+                .orElse(name.equals(ownName()));
     }
 
     /** Returns the simulation's role of the same name. */

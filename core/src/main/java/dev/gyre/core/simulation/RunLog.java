@@ -168,7 +168,6 @@ final class RunLog implements SimulatedNetwork.Observer {
     void operated(String action) {
         event("operator", action);
         operations.add(new Note(timeline.nowNanos(), "the operator " + action));
-        note("the operator " + action);
     }
 
     private void note(String text) {

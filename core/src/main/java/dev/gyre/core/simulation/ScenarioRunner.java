@@ -66,6 +66,8 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
             cluster.start();
             run.play(scenario);
             return new Attempt(seed, command, run.script(), runLog, Optional.empty());
+        } catch (SimulatedCluster.UnsupportedFault e) {
+            throw e;
         } catch (Exception | AssertionError e) {
             return new Attempt(seed, command, run.script(), runLog, Optional.of(e));
         } finally {

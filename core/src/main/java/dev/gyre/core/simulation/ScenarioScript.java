@@ -66,6 +66,10 @@ record ScenarioScript(
         return groups.getFirst().founders;
     }
 
+    boolean isAdministered() {
+        return groups.stream().anyMatch(group -> group.administration.isPresent());
+    }
+
     /** Returns some nodes of each role. */
     List<String> all(Function<Group, List<String>> nodesOf) {
         return groups.stream().flatMap(group -> nodesOf.apply(group).stream()).toList();
@@ -155,10 +159,9 @@ record ScenarioScript(
     public String describeSize() {
         int procedures =
                 groups.stream().mapToInt(group -> group.procedures().size()).sum();
-        boolean isAdministered = groups.stream().anyMatch(group -> group.administration.isPresent());
         return Wording.count(all(Group::founders).size(), "node") + ", "
                 + Wording.count(plan.steps().size() + faults.size(), "fault step")
-                + (isAdministered ? ", " + Wording.count(procedures, "administration step") : "")
+                + (isAdministered() ? ", " + Wording.count(procedures, "administration step") : "")
                 + " and " + Wording.count(actions.size(), "client action");
     }
 }

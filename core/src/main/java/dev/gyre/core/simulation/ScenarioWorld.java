@@ -49,7 +49,7 @@ record ScenarioWorld(
 
     private static ScenarioWorld ofNemesis(Simulation<?, ?> simulation, RandomStreams streams) {
         var selection = simulation.faults();
-        selection.requireKnown(Faults.scenarioNames());
+        selection.requireKnown(Roles.FURTHER_FAULTS);
         var world = World.draw(streams, simulation.givenChaos().map(chaos -> chaos.toNanos() / 1e9));
         boolean keepsNamed = streams.fork("named faults").nextBoolean();
         if (selection.mayBeGuided(keepsNamed)) {

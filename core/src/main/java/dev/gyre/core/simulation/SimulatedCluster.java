@@ -49,7 +49,7 @@ final class SimulatedCluster implements FaultTarget {
     private final ScriptedFaults scripted;
     private final InvariantChecker invariants;
 
-    private final Map<String, SimulatedOperator> operatorsByRole = new LinkedHashMap<>();
+    private final Operators operators;
     private final Map<String, Group> groupsByNode = new TreeMap<>();
     private int clientCount;
 
@@ -71,6 +71,7 @@ final class SimulatedCluster implements FaultTarget {
         this.activity = new ClusterActivity(timeline, targets, id -> node(id).leadsSince());
         this.network = new SimulatedNetwork(timeline, world.latency(), streams.dice("network"), new Messages());
         this.nemesis = new Nemesis(this, world.intervalNanos(), this::struck);
+        this.operators = new Operators(this, log::operated, change -> {});
         this.scripted = new ScriptedFaults(this, machines, log, streams, this::known);
         this.invariants = new InvariantChecker(
                 timeline,
@@ -115,7 +116,7 @@ final class SimulatedCluster implements FaultTarget {
             machines.forEach(id -> node(id).keepCacheWhenStopped());
         }
         parts.forEach(part -> node(part.id()).start());
-        groups.forEach(group -> group.administration().ifPresent(plan -> administer(group, plan)));
+        findOperators();
     }
 
     /** Returns the participants for which a name stands. A numbered node may exist only in some seeds. */
@@ -148,14 +149,31 @@ final class SimulatedCluster implements FaultTarget {
         return group == null ? "" : group.role();
     }
 
-    private void administer(Group group, AdminPlan plan) {
-        var cluster = new TreeMap<>(nodes);
-        cluster.keySet().retainAll(group.machines());
-        var arguments = node(group.founders().getFirst()).identity().arguments();
-        scripted.disturb();
-        operatorsByRole.put(
-                group.role(),
-                new SimulatedOperator(timeline, cluster, group.founders(), arguments, plan, log::operated));
+    /** Gives an operator to each role that has a plan, or that supports an allowed fault which needs one, drawn or not. */
+    private void findOperators() {
+        var needed = Operators.FAULTS.stream().filter(this::allows).toList();
+        for (var group : groups) {
+            if (group.administration().isPresent()) {
+                scripted.disturb();
+                operators.add(group.machines(), group.founders(), group.administration().get());
+            } else if (roles.isCluster(group.role())
+                    && needed.stream().anyMatch(fault -> !roles.spares(group.role(), fault))) {
+                var unused = operators.addIfOffered(group.founders());
+            }
+        }
+        if (!needed.isEmpty() && operators.isEmpty()) {
+            throw new UnsupportedFault("the nodes do not support the fault " + needed.getFirst()
+                    + "; remove it, embed a RaftService, or call SimulationHooks.of(node).administer(...) in the service's constructor");
+        }
+    }
+
+    /** A mistake in the settings of a simulation, which is no failure of a run. */
+    static final class UnsupportedFault extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        UnsupportedFault(String message) {
+            super(message);
+        }
     }
 
     private <P, S> void add(Simulation.Part<P, S> part) {
@@ -174,14 +192,14 @@ final class SimulatedCluster implements FaultTarget {
         nodes.put(part.id(), node);
     }
 
-    List<SimulatedOperator> operators() {
-        return List.copyOf(operatorsByRole.values());
+    Operators operators() {
+        return operators;
     }
 
     /** Returns the voters of a role that its operator has confirmed last, or else its founders. */
     List<String> members(String role) {
-        var operator = operatorsByRole.get(role);
-        return operator == null ? group(role).founders() : operator.voters();
+        var founders = group(role).founders();
+        return operators.of(founders.getFirst()).map(Operator::voters).orElse(founders);
     }
 
     @Override
@@ -195,11 +213,9 @@ final class SimulatedCluster implements FaultTarget {
 
     /** Returns the nodes of a role that no operator has stopped. */
     List<String> switchedOn(String role) {
-        return operatorsByRole.containsKey(role)
-                ? group(role).machines().stream()
-                        .filter(id -> !node(id).isSwitchedOff())
-                        .toList()
-                : group(role).founders();
+        var group = group(role);
+        return group.administration().isPresent()
+ ? group.machines().stream().filter(id -> !node(id).isSwitchedOff()).toList() : group.founders();
     }
 
     /** Returns the id of a new client. */
@@ -351,7 +367,7 @@ final class SimulatedCluster implements FaultTarget {
             machines.forEach(id -> node(id).restartClockWithNode());
         }
         scripted.follow(script.plan(), script.timeLimitNanos());
-        Function<String, FaultType> types = name -> Faults.named(name).orElseThrow();
+        Function<String, FaultType> types = name -> operators.bind(Operators.named(name));
         var kinds = world.nemesis().stream().map(types).toList();
         if (world.isFixed()) {
             nemesis.healInOrderOf(kinds);
@@ -386,13 +402,7 @@ final class SimulatedCluster implements FaultTarget {
 
     @Override
     public boolean corrupt(String id, double where) {
-        var node = node(id);
-        var operator = operatorsByRole.get(roleOf(id));
-        boolean isTolerated = operator == null || operator.toleratesCorruption(id);
-        if (isTolerated) {
-            node.corruptDisk(where);
-        }
-        return isTolerated;
+        return operators.toleratesCorruption(id) && FaultTarget.super.corrupt(id, where);
     }
 
     /** Checks that an id denotes a participant or a client. The shrinker may have removed a node that a fault names. */

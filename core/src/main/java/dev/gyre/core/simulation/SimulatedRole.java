@@ -120,7 +120,7 @@ public final class SimulatedRole<M, S> {
      */
     public SimulatedRole<M, S> nemesis(String... names) {
         var selection = FaultSelection.parse(String.join(",", names));
-        selection.requireKnown(Faults.scenarioNames());
+        selection.requireKnown(Roles.FURTHER_FAULTS);
         return with(new Options(options.arguments, options.peers, Optional.of(selection), options.upgrade));
     }
 

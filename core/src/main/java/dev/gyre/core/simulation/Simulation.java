@@ -330,7 +330,8 @@ public final class Simulation<M, S> {
      * <p>Unless the length of the {@linkplain #chaos(Duration) chaos phase} is set, a few seeds prolong it by an outage
      * of minutes or hours, in which no {@link SimulationRun#every} action runs.
      *
-     * <p>This replaces any {@link FaultPlan}. An unknown name is refused when the simulation runs.
+     * <p>This replaces any {@link FaultPlan}. An unknown name is refused when the simulation runs. So are {@code membership} and
+     * {@code wipe} unless some role can be {@linkplain #administration(AdminPlan) administered}.
      *
      * @param names {@code all}; {@code without-crashes}, for a service that keeps its state only in memory; or faults
      *     such as {@code partition} and {@code kill}, which the manual lists. A minus sign leaves a fault out, as in
@@ -793,10 +794,7 @@ public final class Simulation<M, S> {
     /** Returns the nodes of each role with the plan of its operator, beginning with the simulation's own. */
     List<Group> drawGroups(int usualNodeCount, RandomStreams streams) {
         for (var name : operators.keySet()) {
-            var role = roles.named(name)
-                    .filter(it ->
-                            !it.isStub() && (roles.isOwn(it) || it.givenPeers().isEmpty()));
-            if (!name.isEmpty() && role.isEmpty()) {
+            if (!name.isEmpty() && !roles.isCluster(name)) {
                 throw new IllegalArgumentException(
                         "administration needs a role that is a cluster of its own and no stub, but " + name
                                 + " is none; the roles are " + roles.all().toList());

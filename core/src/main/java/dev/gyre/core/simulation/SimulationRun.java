@@ -19,7 +19,6 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 /**
  * One run of a {@link Simulation}. A {@link Scenario} uses it to create clients, schedule actions in virtual time,
@@ -112,9 +111,7 @@ public final class SimulationRun<M> {
 
     /** Returns the steps of administration that have been completed so far, role by role, in the order of their completion. */
     public List<AdminPlan.Step> administered() {
-        return cluster.operators().stream()
-                .flatMap(operator -> operator.completed().stream())
-                .toList();
+        return cluster.operators().completed();
     }
 
     /**
@@ -464,13 +461,19 @@ public final class SimulationRun<M> {
     private void settle(Duration settle) {
         long healedNanos = timeline.nowNanos();
         cluster.healAll();
-        cluster.operators().forEach(SimulatedOperator::windUp);
+        cluster.operators().windUp();
         advance(healedNanos + settle.toNanos() / RESTART_SHARE);
         cluster.restartStopped(List.of());
         advance(healedNanos + settle.toNanos());
         if (!isPhaseOver) {
-            cluster.operators().forEach(SimulatedOperator::requireRecovered);
+            requireOperatorsToFinish("the settling time");
         }
+    }
+
+    private void requireOperatorsToFinish(String limit) {
+        cluster.operators().unfinished().ifPresent(missing -> {
+            throw new NoRecovery("the cluster has not recovered within " + limit + ": " + missing);
+        });
     }
 
     /** Heals a majority of each role, and keeps the others out of service until the probes have decided. */
@@ -479,15 +482,24 @@ public final class SimulationRun<M> {
             throw new IllegalStateException(
                     "healMajorityFirst needs probes: call requireService before the cluster has settled");
         }
-        var groups = Stream.concat(
-                        Stream.of(nodeIds()),
-                        simulation.roles().others().stream().map(SimulatedRole::nodeIds))
+        var groups = world.script().groups().stream()
+                .map(ScenarioScript.Group::founders)
                 .filter(group -> group.size() >= FaultTarget.QUORUM_GROUP_MIN)
                 .filter(group -> !cluster.outagesOf(group.getFirst()).isEmpty())
                 .toList();
-        if (groups.isEmpty() || !cluster.operators().isEmpty()) {
+        if (groups.isEmpty() || world.script().isAdministered()) {
             throw new IllegalStateException("healMajorityFirst needs at least 3 nodes in a role that allows faults, and"
                     + " cannot be combined with administration, which changes what a majority is");
+        }
+        if (!cluster.operators().isEmpty()) { // a minority can be spared only when all members are back
+            cluster.healAll();
+            cluster.operators().windUp();
+            advance(timeline.nowNanos() + LAST_REPLIES.toNanos());
+            cluster.restartStopped(List.of());
+            advanceWhile(
+                    () -> cluster.operators().unfinished().isPresent(),
+                    timeline.nowNanos() + simulation.recoveryLimitNanos() + agenda.backoffNanos());
+            requireOperatorsToFinish("the recovery limit");
         }
         var chance = streams.fork("minority");
         var faulty = groups.stream()

@@ -80,7 +80,7 @@
  * <h2>Internal classes</h2>
  *
  * <p>{@code Timeline}, {@code SimulatedNode}, {@code Trace}, {@code MessageStory}, {@code ReplicaComparison} and
- * {@code Reduction} are among the parts from which a simulation is built. They are public only for Gyre's workbench.
+ * {@code Operators} are among the parts from which a simulation is built. They are public only for Gyre's workbench.
  *
  * <p>The classes in this package are not thread-safe, but independent runs may execute on different threads.
  */

@@ -4,6 +4,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.stream.Stream;
 import dev.gyre.core.Administration;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
@@ -231,5 +232,58 @@ class SimulatedOperatorTest {
 
         assertThatThrownBy(() -> simulation.run(1, run -> {}))
                 .hasMessageContainingAll("cannot be administered", "SimulationHooks.of(node).administer");
+    }
+
+    @Test
+    void membershipTakesMembersOutWithoutRestartsAndBringsAllBack() {
+        var sizes = new TreeSet<Integer>();
+        var simulation = Simulation.of(Ping.class, this::member).nodes(3).nemesis("membership");
+        for (long seed = 1; seed <= 10; seed++) {
+            refusals = 3;
+            simulation.run(seed, run -> {
+                found(run);
+                run.every(Duration.ofMillis(100), () -> sizes.add(voters.size()));
+                run.check(() -> assertThat(Stream.of(run.nodeIds(), List.copyOf(voters))).containsOnly(FOUNDERS));
+            });
+            assertThat(starts).isEmpty();
+        }
+
+        assertThat(sizes).as("a single voter remains when a removal overtakes an addition").containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void wipeByNameWaitsUntilTheLastMemberHasCaughtUp() {
+        recovery = ofSeconds(5);
+        var gaps = new ArrayList<Long>();
+        var simulation = Simulation.of(Ping.class, this::member).nemesis("wipe").chaos(ofSeconds(60));
+        for (long seed = 1; seed <= 5; seed++) {
+            var wipes = new ArrayList<Long>(); // in the time of the run, because a node's clock restarts with it
+            simulation.run(seed, run -> {
+                found(run);
+                run.every(Duration.ofMillis(10), () -> {
+                    while (wipes.size() < starts.size()) {
+                        wipes.add(run.nowNanos());
+                    }
+                });
+            });
+            assertThat(starts).allMatch(Start::isEmpty);
+            for (int i = 1; i < wipes.size(); i++) {
+                gaps.add(wipes.get(i) - wipes.get(i - 1));
+            }
+        }
+
+        assertThat(gaps).isNotEmpty().allMatch(gap -> gap >= recovery.minusMillis(10).toNanos());
+    }
+
+    @Test
+    void faultThatNoRoleSupportsIsAWrongCallInAnySeed() {
+        var simulation = Simulation.<Ping, Void>of(Ping.class, node -> (event, network) -> {})
+                .nemesis("all", "wipe");
+        for (long seed = 1; seed <= 6; seed++) {
+            var one = simulation.seeds(List.of(seed));
+            assertThatThrownBy(() -> one.test(run -> {}))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("do not support the fault wipe");
+        }
     }
 }

@@ -1,9 +1,9 @@
 package dev.gyre.maelstrom.cli;
 
+import dev.gyre.workloads.sweep.TestSpec;
 import dev.gyre.core.host.Node;
 import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.search.FaultSelection;
-import dev.gyre.workloads.operator.OperatorFaults;
 import dev.gyre.workloads.operator.Rescaler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,7 +58,7 @@ final class FaultFlags {
 
     /** Throws a {@link UsageError} if a selected fault would miss the files of nodes that get these arguments. */
     void checkDataFolder(List<String> nodeArguments) {
-        boolean wipes = selection().names().contains(OperatorFaults.WIPE)
+        boolean wipes = selection().names().contains(Faults.WIPE)
                 || selection().names().contains(Faults.KILL_WIPE);
         if (wipes && nodeArguments.stream().anyMatch(word -> word.split("=", 2)[0].equals(Node.DATA_DIR))) {
             throw new UsageError(
@@ -93,12 +93,12 @@ final class FaultFlags {
 
     private void requireAmong(List<String> known) {
         for (var name : selection().named()) {
-            if (!known.contains(name) && !OperatorFaults.names().contains(name)) {
+            if (!known.contains(name) && !TestSpec.FURTHER_FAULTS.contains(name)) {
                 throw unknown(name, known);
             }
         }
         try {
-            selection().requireKnown(OperatorFaults.names());
+            selection().requireKnown(TestSpec.FURTHER_FAULTS);
         } catch (IllegalArgumentException e) {
             throw new UsageError("--nemesis " + nemesis + ": " + e.getMessage());
         }
@@ -118,7 +118,7 @@ final class FaultFlags {
                     + " affects individual messages, which TCP would repair; remove it, or use --transport" + " stdio");
         }
         var all = new ArrayList<>(known);
-        all.addAll(OperatorFaults.names());
+        all.addAll(TestSpec.FURTHER_FAULTS);
         all.addAll(List.of(FaultSelection.ALL, FaultSelection.WITHOUT_CRASHES));
         return FlagParsers.unknown("fault in --nemesis", name, all);
     }

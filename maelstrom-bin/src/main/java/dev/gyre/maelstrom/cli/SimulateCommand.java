@@ -170,6 +170,9 @@ final class SimulateCommand extends Subcommand {
         sweep.reportProgress(console.progressEveryNanos(), console::progress);
         var totals = new SweepTotals(findingRules());
         var invalid = sweep.runInParallel(cores, totals::add);
+        invalid.flatMap(seed -> seed.trial().run().wrongCall()).ifPresent(problem -> {
+            throw new UsageError(problem);
+        });
         invalid.map(seed -> seed.trial().observations().findingLines(false))
                 .orElseGet(totals.summary()::findingLines)
                 .forEach(finding -> console.note("Warning: " + finding));

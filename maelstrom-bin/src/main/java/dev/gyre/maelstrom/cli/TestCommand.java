@@ -140,6 +140,9 @@ final class TestCommand extends Subcommand {
         var arguments =
                 ReplayFlagsCodec.of(Objects.requireNonNull(spec).commandLine().getParseResult(), seed, nodeArguments());
         var report = new TestRunner(store, console).test(settings, arguments, placement());
+        report.run().wrongCall().ifPresent(problem -> {
+            throw new UsageError(problem);
+        });
         console.note("see " + report.folder().resolve("index.html"));
         return report;
     }

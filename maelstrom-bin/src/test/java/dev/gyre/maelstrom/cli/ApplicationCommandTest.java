@@ -108,6 +108,23 @@ class ApplicationCommandTest extends CommandLineTest {
 
     @Test
     @EveryCommit
+    void operatorChangesAndWipesTheRoleThatCanBeAdministered() {
+        assertThat(simulate(KvApplication.class, "--nemesis membership,wipe,kill --heal majority --seeds 6"))
+                .as(this::out)
+                .isZero();
+
+        assertThat(out()).containsPattern("remove-member .* [1-9]\\d* committed").containsPattern("wipe +[1-9]");
+    }
+
+    @Test
+    void applicationWithoutSuchARoleIsAWrongCall() {
+        assertThat(simulate(OnStub.class, "--nemesis wipe")).isEqualTo(ExitCode.USAGE);
+
+        assertThat(err().strip()).contains("do not support the fault wipe").hasLineCount(1);
+    }
+
+    @Test
+    @EveryCommit
     void crashOfAnotherRoleIsFoundShrunkAndReplayed() throws IOException {
         assertThat(simulate(OnCache.class, "--role gateway --nemesis kill --seeds 10"))
                 .as(this::out)
@@ -122,7 +139,7 @@ class ApplicationCommandTest extends CommandLineTest {
     @Test
     @EveryCommit
     void stubNeverCrashes() {
-        assertThat(simulate(OnStub.class, "--nemesis all --seeds 20"))
+        assertThat(simulate(OnStub.class, "--nemesis all,kill-wipe --seeds 20"))
                 .as(this::out)
                 .isZero();
     }
@@ -167,7 +184,7 @@ class ApplicationCommandTest extends CommandLineTest {
     @CsvSource(delimiter = '|', textBlock = """
             simulate APP --role stor                | Did you mean store?
             simulate APP --node-count 3             | the application names the nodes
-            simulate APP --nemesis membership       | membership acts on one cluster
+            simulate APP --nemesis rescale          | rescale acts on one cluster
             simulate APP --service app.Node         | --service and --application
             simulate APP --bin lin-kv               | --bin and --application
             simulate --bin lin-kv --role store      | --role requires --application

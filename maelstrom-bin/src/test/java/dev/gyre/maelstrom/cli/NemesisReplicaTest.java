@@ -2,6 +2,8 @@ package dev.gyre.maelstrom.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import dev.gyre.testsupport.Effort;
 import dev.gyre.testsupport.EveryCommit;
 import dev.gyre.testsupport.Slow;
@@ -50,13 +52,15 @@ class NemesisReplicaTest extends CommandLineTest {
                 .isZero();
     }
 
-    @Test
-    void nodeWithoutTheAdminProtocolIsNamed() {
-        assertThat(command("simulate -w echo --bin echo --nemesis membership --seeds 1 --no-shrink"))
-                .isOne();
+    @ParameterizedTest
+    @ValueSource(strings = {"membership", "wipe"})
+    void faultThatTheNodesDoNotSupportIsAWrongCallInAnySeed(String fault) {
+        for (int seed = 1; seed <= 6; seed++) {
+            assertThat(command("simulate -w echo --bin echo --nemesis all," + fault + " --seeds 1 --seed " + seed))
+                    .isEqualTo(ExitCode.USAGE);
+        }
 
-        assertThat(out())
-                .containsPattern("Node n. does not support the fault membership")
-                .contains("remove membership from --nemesis");
+        assertThat(err()).contains("do not support the fault " + fault);
+        assertThat(store().resolve("latest")).doesNotExist();
     }
 }

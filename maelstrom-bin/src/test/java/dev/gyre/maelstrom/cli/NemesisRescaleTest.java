@@ -29,8 +29,8 @@ class NemesisRescaleTest extends CommandLineTest {
     @Test
     void nodesThatCannotAreToldOfInASentence() {
         assertThat(command(SIMULATE + " --seeds 1 --nemesis rescale --service " + FIXTURE + "UserServices$Right"))
-                .isOne();
-        assertThat(out())
+                .isEqualTo(ExitCode.USAGE);
+        assertThat(err())
                 .containsPattern("Node n[0-2] cannot be rescaled: it answered rescale with error 10 not-supported")
                 .contains("remove rescale from --nemesis");
     }

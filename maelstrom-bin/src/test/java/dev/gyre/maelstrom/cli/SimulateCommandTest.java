@@ -60,7 +60,7 @@ class SimulateCommandTest extends CommandLineTest {
 
     @Test
     void sweepWhoseFaultsWereNeverInjectedIsUnknown() {
-        assertThat(command(misbehaving("1", "--nemesis wipe"))).as(out()).isEqualTo(ExitCode.UNKNOWN);
+        assertThat(command("simulate -w lin-kv --bin lin-kv --node-count 1 --time-limit 3 --rate 20 --seeds 2 --nemesis wipe")).as(out()).isEqualTo(ExitCode.UNKNOWN);
 
         assertThat(out())
                 .startsWith("The fault wipe was requested, but never injected.")

@@ -2,6 +2,7 @@ package dev.gyre.maelstrom.simulate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.simulation.Operators;
 import dev.gyre.core.Event;
 import dev.gyre.core.checker.Validity;
 import dev.gyre.core.checker.elle.ConsistencyModel;
@@ -17,7 +18,6 @@ import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import dev.gyre.workloads.engine.RunObserver;
 import dev.gyre.workloads.engine.RunPlan;
-import dev.gyre.workloads.operator.OperatorFaults;
 import dev.gyre.workloads.result.Results;
 import dev.gyre.workloads.simulate.Program;
 import dev.gyre.workloads.simulate.Simulator;
@@ -147,7 +147,7 @@ class SimulatorTest {
     @Slow
     void disksAreWipedOnlyIfTheServiceIsReplicatedAndNothingIsLost(String workload, String name, boolean isReplicated) {
         var program = Programs.named(name, List.of()).orElseThrow();
-        var faults = List.of(OperatorFaults.named(OperatorFaults.WIPE));
+        var faults = List.of(Operators.named(Faults.WIPE));
         var usual = plan(List.of(), 1);
         var plan = new RunPlan(
                 NODES, usual.load(), usual.latency(), new RunPlan.FaultPlan(faults, SECOND), usual.random());
@@ -161,7 +161,8 @@ class SimulatorTest {
             }
         });
 
-        assertThat(Results.ofSweep(run.result(), Optional.empty()).validity()).isEqualTo(Validity.VALID);
+        assertThat(run.result().wrongCall().isEmpty()).isEqualTo(isReplicated);
+        assertThat(Results.ofSweep(run.result(), Optional.empty()).validity() == Validity.VALID).isEqualTo(isReplicated);
         assertThat(!wipes.isEmpty()).as("wipes: %s", wipes).isEqualTo(isReplicated);
     }
 

@@ -1,5 +1,7 @@
 package dev.gyre.workloads.engine;
 
+import java.util.function.Predicate;
+import dev.gyre.core.nemesis.FaultTarget;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.nemesis.Agenda;
 import dev.gyre.core.nemesis.ClusterActivity;
@@ -9,7 +11,7 @@ import dev.gyre.core.simulation.SimulatedNode;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.workloads.engine.RunFailure.Kind;
 import dev.gyre.workloads.json.Json;
-import dev.gyre.workloads.operator.Operator;
+import dev.gyre.workloads.operator.Rescaler;
 import dev.gyre.workloads.spec.MalformedReply;
 import dev.gyre.workloads.spec.WorkloadSpec.Greeting;
 import java.math.BigDecimal;
@@ -28,7 +30,7 @@ import java.util.stream.Stream;
  * The state of each node of a run: starting, up, or down. A node must answer {@code init} in time. At its first start, its peers may
  * already send messages to it, as under Maelstrom. A node that is restarted receives only the requests of its start until it is up.
  */
-public final class NodeLifecycle implements Operator.Target {
+public final class NodeLifecycle implements FaultTarget, Rescaler.Target {
     /** Maelstrom gives nodes ten seconds to answer {@code init}. */
     static final long INIT_TIMEOUT_NANOS = 10_000_000_000L;
 
@@ -52,6 +54,7 @@ public final class NodeLifecycle implements Operator.Target {
     private Runnable whenRestarted = () -> {};
     private Optional<Greeting> greeting = Optional.empty();
     private List<String> allowedFaults = List.of();
+    private Predicate<String> toleratesCorruption = node -> true;
     private long initTimeoutNanos = INIT_TIMEOUT_NANOS;
 
     /** The state of a node. */
@@ -98,8 +101,9 @@ public final class NodeLifecycle implements Operator.Target {
         initTimeoutNanos = timeout.toNanos();
     }
 
-    /** Sets the names of the faults that the test allows. */
-    void allow(List<String> faults) {
+    /** Sets the names of the faults that the test allows, and the rule for corrupting the disk of a node. */
+    void allow(List<String> faults, Predicate<String> corruption) {
+        toleratesCorruption = corruption;
         allowedFaults = faults;
     }
 
@@ -248,7 +252,7 @@ public final class NodeLifecycle implements Operator.Target {
 
     @Override
     public List<String> services() {
-        return Stream.concat(Operator.Target.super.services().stream(), layout.stubs().stream())
+        return Stream.concat(FaultTarget.super.services().stream(), layout.stubs().stream())
                 .toList();
     }
 
@@ -307,6 +311,11 @@ public final class NodeLifecycle implements Operator.Target {
     @Override
     public boolean allows(String fault) {
         return allowedFaults.contains(fault);
+    }
+
+    @Override
+    public boolean corrupt(String node, double where) {
+        return toleratesCorruption.test(node) && FaultTarget.super.corrupt(node, where);
     }
 
     @Override

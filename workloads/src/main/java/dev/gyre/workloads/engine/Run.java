@@ -1,20 +1,19 @@
 package dev.gyre.workloads.engine;
 
+import dev.gyre.core.simulation.Operators;
 import dev.gyre.core.audit.Resource;
 import dev.gyre.core.harness.RecoveryCheck;
-import dev.gyre.core.nemesis.FaultType;
 import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.nemesis.Nemesis;
 import dev.gyre.core.search.World;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Timeline;
-import dev.gyre.workloads.operator.OperatorFaults;
+import dev.gyre.workloads.operator.AdminRequests;
 import dev.gyre.workloads.operator.Rescaler;
 import dev.gyre.workloads.spec.Generator;
 import dev.gyre.workloads.spec.WorkloadSpec;
 import dev.gyre.workloads.text.Phrases;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -40,6 +39,9 @@ public final class Run<I, O> {
     /** The step by which a run is extended. The whole history is examined after each. */
     private static final long EXTENSION_STEP_NANOS = 1_000_000_000L;
 
+    /** The interval at which a healed run checks whether its operators have finished. */
+    private static final long OPERATOR_POLL_NANOS = 100_000_000L;
+
     private final RunPlan plan;
     private final ClusterHost host;
     private final WorkloadSpec<I, O> workload;
@@ -54,7 +56,7 @@ public final class Run<I, O> {
     private final Nemesis nemesis;
     private final Rescaler rescaler;
     private final List<ClientWorker<I, O>> workers = new ArrayList<>();
-    private final boolean overlapsChanges;
+    private final Operators operators;
     private Phase phase;
     private Runnable whenFreed = () -> {};
     private Optional<FaultAndRequestSchedule> schedule = Optional.empty();
@@ -93,7 +95,8 @@ public final class Run<I, O> {
         nodes = new Nodes(layout, host, timeline, network, problems, this::abort);
         cluster = nodes.cluster();
         cluster.initTimeout(plan.conditions().initLimit());
-        cluster.allow(plan.faults().allowed());
+        operators = new Operators(cluster, action -> observer.note("the operator " + action), this::nemesisStep);
+        cluster.allow(plan.faults().allowed(), operators::toleratesCorruption);
         traffic.addListener(cluster.activity());
         host.watchSteps(cluster.activity()::stepped);
         nemesis = new Nemesis(cluster, plan.faults().intervalNanos(), this::nemesisStep);
@@ -103,7 +106,6 @@ public final class Run<I, O> {
                 plan.faults().intervalNanos(),
                 plan.random().fork("fault " + Rescaler.NAME),
                 this::nemesisStep);
-        overlapsChanges = drawOverlap(plan);
         phase = new Phase("starting", 0, plan.conditions().initLimit().toNanos());
     }
 
@@ -136,7 +138,7 @@ public final class Run<I, O> {
     /** Starts the nodes, and with them the run. */
     public void start() {
         BuiltInServices.attach(timeline, network, plan.random());
-        cluster.start(this::greet);
+        cluster.start(this::findOperators);
     }
 
     /** Returns whether the run is over. */
@@ -199,6 +201,49 @@ public final class Run<I, O> {
                 FaultCounts.of(plan.faults(), recorder.events(), host.firedFaultPoints()));
     }
 
+    /**
+     * Gives each role that can be administered an operator, if the test allows faults that need one. It does so whether or not this seed
+     * has drawn them, so that the first seed reports nodes that support neither.
+     */
+    private void findOperators() {
+        var needed = Operators.FAULTS.stream()
+                .filter(fault -> cluster.allows(fault)
+                        || schedule.stream()
+                                .flatMap(given -> given.faults().stream())
+                                .anyMatch(strike -> strike.fault().equals(fault)))
+                .toList();
+        var layout = plan.layout();
+        var roles = layout.clusters().stream()
+                .filter(role -> !needed.isEmpty() && !layout.stubs().containsAll(role))
+                .toList();
+        var asked = new NodeLifecycle.Countdown(roles.size(), () -> {
+            if (needed.isEmpty() || !operators.isEmpty()) {
+                greet();
+            } else {
+                cluster.breakOff(
+                        plan.nodes().getFirst(),
+                        "The nodes do not support the fault " + needed.getFirst()
+                                + ", because they do not serve raft_status; remove it, or embed a RaftService and its GroupAdmin");
+            }
+        });
+        for (var role : roles) {
+            if (operators.addIfOffered(role)) {
+                asked.countDown();
+                continue;
+            }
+            var requests = new AdminRequests(timeline, cluster, role);
+            requests.probe(plan.conditions().initLimit().toNanos(), isServed -> {
+                if (isServed) {
+                    if (needed.contains(Faults.WIPE)) {
+                        role.forEach(requests::wiped); // they begin as empty as wiped nodes
+                    }
+                    operators.add(role, requests);
+                }
+                asked.countDown();
+            });
+        }
+    }
+
     private void greet() {
         enter("greeting", plan.conditions().initLimit().toNanos());
         var shared = new ClientWorker.Shared<>(
@@ -242,10 +287,10 @@ public final class Run<I, O> {
     }
 
     private void startFaults(OperationScheduler operations) {
-        var kinds = plan.faults().faults().stream().map(this::forRun).toList();
+        var kinds = plan.faults().faults().stream().map(operators::bind).toList();
         if (schedule.isPresent()) {
             nemesis.healInOrderOf(kinds);
-            nemesis.follow(schedule.get().faults(), name -> forRun(OperatorFaults.named(name)));
+            nemesis.follow(schedule.get().faults(), name -> operators.bind(Operators.named(name)));
             return;
         }
         boolean mayStraggle = !World.isEarly(plan.random());
@@ -254,19 +299,6 @@ public final class Run<I, O> {
             case FAULTS -> nemesis.startGuided(kinds, plan.random(), mayStraggle, node -> {});
             case FAULTS_AND_REQUESTS -> nemesis.startGuided(kinds, plan.random(), mayStraggle, operations::prompt);
         }
-    }
-
-    private FaultType forRun(FaultType type) {
-        return OperatorFaults.forRun(type, cluster, overlapsChanges, this::nemesisStep);
-    }
-
-    /** Half of the seeds of a sweep overlap changes of membership, unless a single voter might lose its disk or stay down. */
-    private static boolean drawOverlap(RunPlan plan) {
-        var conditions = plan.conditions();
-        return !conditions.isStandalone()
-                && !conditions.healsOnlyMajority()
-                && Collections.disjoint(plan.faults().names(), List.of(OperatorFaults.WIPE, Faults.KILL_WIPE))
-                && plan.random().fork("overlapping changes").nextBoolean();
     }
 
     private OperationScheduler operations() {
@@ -297,20 +329,41 @@ public final class Run<I, O> {
         whenFreed.run();
     }
 
-    /** Heals all faults and restarts the nodes. Only then does it wait for a pending rescale, which may need them. */
+    /** Heals all faults and restarts the nodes. Only then does it wait for a pending rescale and the operators, which may need them. */
     private void repair(OperationScheduler operations) {
         enter("healing", plan.faults().intervalNanos());
         nemesis.stop();
         cluster.restartAll(() -> rescaler.stop(() -> {
-            boolean mayExtend =
-                    plan.conditions().isStandalone() && schedule.isEmpty() && hasFaults() && isRecoveryChecked();
-            if (mayExtend && hasUnservedFunction()) {
-                observer.note("a kind of operation has not succeeded yet, so the workers continue without faults");
-                extend(operations, timeline.nowNanos());
-            } else {
-                recover();
-            }
+            operators.windUp();
+            long limitNanos = plan.conditions().recoveryLimit().toNanos() + cluster.agenda().backoffNanos();
+            awaitOperators(timeline.nowNanos() + limitNanos, () -> extendOrRecover(operations));
         }));
+    }
+
+    private void awaitOperators(long untilNanos, Runnable next) {
+        var unfinished = operators.unfinished().filter(any -> isRecoveryChecked());
+        if (unfinished.isEmpty()) {
+            next.run();
+        } else if (timeline.nowNanos() < untilNanos) {
+            timeline.after(OPERATOR_POLL_NANOS, () -> {
+                cluster.restartStopped();
+                awaitOperators(untilNanos, next);
+            });
+        } else {
+            stalled(new RecoveryCheck.Violation(
+                    RecoveryCheck.NO_RECOVERY, "The cluster does not recover: " + unfinished.get() + "."));
+            done();
+        }
+    }
+
+    private void extendOrRecover(OperationScheduler operations) {
+        boolean mayExtend = plan.conditions().isStandalone() && schedule.isEmpty() && hasFaults() && isRecoveryChecked();
+        if (mayExtend && hasUnservedFunction()) {
+            observer.note("a kind of operation has not succeeded yet, so the workers continue without faults");
+            extend(operations, timeline.nowNanos());
+        } else {
+            recover();
+        }
     }
 
     /**

@@ -57,4 +57,9 @@ public record RunResult<I, O>(
     public Optional<String> nodeOf(int process) {
         return workerNodes.isEmpty() ? Optional.empty() : Optional.of(workerNodes.get(process % workerNodes.size()));
     }
+
+    /** Returns the explanation if the run was aborted because the test names a fault that its nodes do not support. */
+    public Optional<String> wrongCall() {
+        return failure.filter(it -> it.kind() == RunFailure.Kind.UNSUPPORTED_FAULT).map(RunFailure::sentence);
+    }
 }

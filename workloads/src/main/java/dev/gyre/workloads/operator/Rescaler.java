@@ -142,18 +142,26 @@ public final class Rescaler {
         }
         var body = reply.get();
         var type = body.path("type").asText();
-        var code = body.path("code");
+        var code = errorCode(body);
         if (type.equals(NAME + "_ok")) {
             end(Ending.COMMITTED, "");
-        } else if (!type.equals("error") || !code.isInt() || code.intValue() < 0) {
+        } else if (code.isEmpty()) {
             var shown = Json.write(body);
             end(
                     Ending.UNKNOWN,
                     node + " answered with " + shown.substring(0, Math.min(SHOWN_MAX, shown.length()))
                             + ", neither rescale_ok nor an error with a code");
         } else {
-            refused(node, new ErrorCode(code.intValue()), body.path("text").asText());
+            refused(node, code.get(), body.path("text").asText());
         }
+    }
+
+    /** Returns the code of a reply that is an error. */
+    static Optional<ErrorCode> errorCode(ObjectNode reply) {
+        var code = reply.path("code");
+        return reply.path("type").asText().equals("error") && code.isInt() && code.intValue() >= 0
+                ? Optional.of(new ErrorCode(code.intValue()))
+                : Optional.empty();
     }
 
     private void refused(String node, ErrorCode code, String text) {

@@ -1,2 +1,2 @@
-/** Internal. The faults that act through requests to the nodes: wipes, changes of membership, and rescales. */
+/** Internal. Administration by requests to the nodes: changes of membership, and rescales. */
 package dev.gyre.workloads.operator;

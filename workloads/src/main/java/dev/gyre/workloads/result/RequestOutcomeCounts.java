@@ -1,5 +1,6 @@
 package dev.gyre.workloads.result;
 
+import dev.gyre.core.simulation.Operators;
 import dev.gyre.workloads.engine.HistoryEvent;
 import dev.gyre.workloads.operator.Rescaler;
 import dev.gyre.workloads.operator.Rescaler.Ending;
@@ -13,10 +14,10 @@ import java.util.TreeSet;
  * does not affect the verdict, because a node may refuse while it recovers.
  */
 final class RequestOutcomeCounts {
-    static final String REMOVE_MEMBER = "remove-member";
+    static final String REMOVE_MEMBER = Operators.REMOVE_MEMBER;
 
     /** The faults that are requests. */
-    static final List<String> KINDS = List.of(Rescaler.NAME, REMOVE_MEMBER, "add-member");
+    static final List<String> KINDS = List.of(Rescaler.NAME, REMOVE_MEMBER, Operators.ADD_MEMBER);
 
     /** The maximum number of distinct errors listed. */
     private static final int ERRORS_MAX = 10;

@@ -1,5 +1,7 @@
 package dev.gyre.workloads.sweep;
 
+import java.util.stream.Stream;
+import dev.gyre.core.simulation.Operators;
 import dev.gyre.core.checker.elle.ConsistencyModel;
 import dev.gyre.core.host.Application;
 import dev.gyre.core.nemesis.Faults;
@@ -9,7 +11,6 @@ import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.RandomStreams;
 import dev.gyre.workloads.engine.Layout;
 import dev.gyre.workloads.engine.RunPlan;
-import dev.gyre.workloads.operator.OperatorFaults;
 import dev.gyre.workloads.operator.Rescaler;
 import dev.gyre.workloads.result.Availability;
 import dev.gyre.workloads.spec.Topology;
@@ -29,6 +30,10 @@ import java.util.stream.IntStream;
  * @param workload the name of a known workload
  */
 public record TestSpec(String workload, Cluster cluster, Load load, Checks checks) {
+    /** The faults that a workload can have besides those of {@link Faults}. */
+    public static final List<String> FURTHER_FAULTS =
+            Stream.concat(Operators.FAULTS.stream(), Stream.of(Rescaler.NAME)).toList();
+
     private static final double NANOS_PER_SECOND = 1e9;
     private static final long STRICT_FINAL_WAIT_NANOS = 2_000_000_000L;
 
@@ -48,14 +53,11 @@ public record TestSpec(String workload, Cluster cluster, Load load, Checks check
             boolean hasOwnLatency,
             FaultSelection faults,
             Optional<Duration> nemesisInterval) {
-        /** Rejects the faults of an operator, who knows only one cluster, in an application. */
+        /** Rejects rescales in an application, because any node may be asked for one. */
         public Cluster {
-            for (var fault : OperatorFaults.names()) {
-                if (application.isPresent() && faults.names().contains(fault)) {
-                    throw new IllegalArgumentException(
-                            "the fault " + fault
-                                    + " acts on one cluster, and not on an application; remove it, or test that role's service alone");
-                }
+            if (application.isPresent() && faults.names().contains(Rescaler.NAME)) {
+                throw new IllegalArgumentException("the fault " + Rescaler.NAME
+                        + " acts on one cluster, and not on an application; remove it, or test that role's service alone");
             }
         }
 
@@ -140,7 +142,7 @@ public record TestSpec(String workload, Cluster cluster, Load load, Checks check
 
     private RunPlan.FaultPlan faults(World world, List<String> chosen, List<String> allowed) {
         return new RunPlan.FaultPlan(
-                chosen.stream().map(OperatorFaults::named).toList(),
+                chosen.stream().map(Operators::named).toList(),
                 cluster.faults.names().contains(Rescaler.NAME),
                 nanos(cluster.nemesisInterval, world.nemesisIntervalSeconds()),
                 cluster.faults.named().stream()

@@ -90,6 +90,9 @@ public final class WorkloadSubject implements Subject<Outcome> {
 
     @Override
     public SimulationFailure explain(Sweep.Seed<Outcome> failed, Optional<ShrinkBudget> budget, Reporting reporting) {
+        failed.trial().run().wrongCall().ifPresent(problem -> {
+            throw new IllegalArgumentException(problem);
+        });
         long seed = failed.number();
         var runner = runner(seed);
         var command = replayCommand.map(it -> it.apply(seed));

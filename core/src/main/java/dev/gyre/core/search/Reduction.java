@@ -1,6 +1,5 @@
-package dev.gyre.core.simulation;
+package dev.gyre.core.search;
 
-import dev.gyre.core.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -9,17 +8,9 @@ import java.util.function.Predicate;
 /**
  * Delta debugging, which shrinks a failure-inducing list by removing ever smaller chunks for as long as the failure
  * persists (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", 2002).
- *
- * @hidden
  */
-@Internal
-public final class Reduction {
+final class Reduction {
     private Reduction() {}
-
-    /** Returns a sublist as {@link #smallest(List, Predicate, BooleanSupplier)} does, without a limit. */
-    public static <T> List<T> smallest(List<T> parts, Predicate<? super List<T>> fails) {
-        return smallest(parts, fails, () -> false);
-    }
 
     /**
      * Returns a sublist of {@code parts} that still fails, and from which no single element can be removed without
@@ -29,7 +20,7 @@ public final class Reduction {
      * @param fails tests whether a candidate fails; it must be deterministic
      * @param isSpent returns true to end the search with the shortest failing sublist so far
      */
-    public static <T> List<T> smallest(List<T> parts, Predicate<? super List<T>> fails, BooleanSupplier isSpent) {
+    static <T> List<T> smallest(List<T> parts, Predicate<? super List<T>> fails, BooleanSupplier isSpent) {
         if (isSpent.getAsBoolean()) {
             return parts;
         }

@@ -1,5 +1,9 @@
 package dev.gyre.core.simulation;
 
+import java.util.Set;
+import dev.gyre.core.nemesis.Nemesis;
+import dev.gyre.core.nemesis.FaultTarget;
+import dev.gyre.core.audit.Resource;
 import dev.gyre.core.Administration;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
@@ -8,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -17,7 +20,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out an {@link AdminPlan} while other faults strike.
+ * Administers one cluster while other faults strike. It carries out an {@link AdminPlan}, which needs simulated nodes, and the faults
+ * {@code membership} and {@code wipe}, which also work with processes.
  *
  * <p>The operator wakes up periodically. A procedure is a queue of stages, each of which is attempted at every wake-up
  * until it succeeds. One procedure runs at a time, except that a wipe may overlap a change of members.
@@ -27,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * keep one invariant: at most one voter lacks data that it once had, and it is never the only voter. A correct service
  * therefore loses nothing, and recovers once the other faults end.
  */
-final class SimulatedOperator {
+final class Operator {
     private static final Duration WAKE_INTERVAL = Duration.ofMillis(50);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(300);
     private static final Duration LATE_START = Duration.ofMillis(500);
@@ -38,17 +42,29 @@ final class SimulatedOperator {
     /** Long enough for several elections and some requests of clients. */
     private static final Duration OUTAGE = Duration.ofSeconds(2);
 
+    /** With fewer voters, an exclusion would leave the data on a single one. */
+    private static final int EXCLUSION_VOTERS_MIN = 3;
+
+    private final FaultTarget target;
     private final Timeline timeline;
-    private final Map<String, SimulatedNode<?, ?>> machines;
+    private final List<String> machines;
+    private final Operators.Access access;
     private final List<String> arguments;
     private final Consumer<String> journal;
+    private final Consumer<Nemesis.Step> changes;
     private final MemberSurvey survey;
     private final ArrayDeque<AdminPlan.Step> planned;
     private final ArrayDeque<Stage> stages = new ArrayDeque<>();
     private final List<AdminPlan.Step> completed = new ArrayList<>();
 
-    /** The change of members that is in progress, if a wipe may overlap it. */
-    private @Nullable AdminFault change;
+    /** The nodes that are members except while they are {@link #excluded}. */
+    private final Set<String> returning = new TreeSet<>();
+
+    /** The node that the fault {@code membership} keeps out of the cluster. */
+    private Optional<String> excluded = Optional.empty();
+
+    /** The node that is being added or removed, if a wipe may overlap that. */
+    private @Nullable String changing;
 
     private long stageBeganNanos;
     private long nextRequestNanos;
@@ -59,23 +75,34 @@ final class SimulatedOperator {
 
     /**
      * @param machines the founders and the nodes that may join; only the founders are switched on
-     * @param arguments the arguments of the founders
      * @param journal receives a sentence for everything that the operator does
+     * @param changes receives the start and the end of each change that the fault {@code membership} causes
      */
-    SimulatedOperator(
-            Timeline timeline,
-            Map<String, SimulatedNode<?, ?>> machines,
+    Operator(
+            FaultTarget target,
+            List<String> machines,
             List<String> founders,
-            List<String> arguments,
+            Operators.Access access,
             AdminPlan plan,
-            Consumer<String> journal) {
-        this.timeline = timeline;
-        this.machines = machines;
-        this.arguments = arguments;
+            Consumer<String> journal,
+            Consumer<Nemesis.Step> changes) {
+        this.target = target;
+        this.timeline = target.agenda().timeline();
+        this.machines = machines.stream().sorted().toList();
+        this.access = access;
+        this.arguments = target.simulated(founders.getFirst())
+                .map(founder -> founder.identity().arguments())
+                .orElse(List.of());
         this.journal = journal;
-        this.survey = new MemberSurvey(machines, founders);
+        this.changes = changes;
+        this.survey = new MemberSurvey(this.machines, founders, access);
         this.planned = new ArrayDeque<>(plan.steps());
         timeline.after(WAKE_INTERVAL.toNanos(), this::wake);
+    }
+
+    /** Returns whether a node belongs to this operator's cluster, or may join it. */
+    boolean administers(String node) {
+        return machines.contains(node);
     }
 
     /** Returns the voters that were confirmed last. */
@@ -94,16 +121,51 @@ final class SimulatedOperator {
         planned.clear();
         then(() -> survey.expectToCatchUp(survey.voters()));
         awaitConfirmation();
-        await("every member to catch up", () -> survey.recovering().isEmpty());
     }
 
-    /** Fails the run unless {@link #windUp} has succeeded. */
-    void requireRecovered() {
-        if (!stages.isEmpty()) {
-            throw new AssertionError(
-                    "the cluster has not recovered within the settling time: the operator still waits for "
-                            + stages.element().goal + "; " + survey.describe());
+    /** Describes what is still missing for the success of {@link #windUp}, if anything. */
+    Optional<String> unfinished() {
+        return Optional.ofNullable(stages.peek())
+                .map(Stage::goal)
+                .or(() -> survey.recovering().isEmpty() ? Optional.empty() : Optional.of("every member to catch up"))
+                .map(goal -> "the operator still waits for " + goal + "; "
+                        + survey.describe(node ->
+                                target.simulated(node).map(SimulatedNode::isUp).orElse(true)));
+    }
+
+    /**
+     * Keeps a member out of the cluster until {@link #endExclusion}. It keeps running, and keeps its disk.
+     *
+     * @return the reason if the operator declines
+     */
+    Optional<String> exclude(String node) {
+        var members = new TreeSet<>(returning);
+        members.addAll(survey.voters());
+        if (!members.contains(node) || members.size() < EXCLUSION_VOTERS_MIN) {
+            return Optional.of(node + " is not one of at least " + EXCLUSION_VOTERS_MIN + " members");
         }
+        excluded = Optional.of(node);
+        return Optional.empty();
+    }
+
+    void endExclusion() {
+        excluded = Optional.empty();
+    }
+
+    /**
+     * Restarts a member on an empty disk, if the rules allow that now.
+     *
+     * @return the reason if they do not
+     */
+    Optional<String> wipeNow(String node) {
+        if (!survey.recovering().isEmpty()) {
+            return Optional.of(String.join(", ", survey.recovering()) + " must catch up first");
+        }
+        if (stages.isEmpty() ? !canSpareDisk(node, survey.voters()) : !mayWipeDuringChange(node)) {
+            return Optional.of(node + " is not certain to be one of several voters");
+        }
+        wipe(node);
+        return Optional.empty();
     }
 
     /**
@@ -130,7 +192,82 @@ final class SimulatedOperator {
         if (next != null && next.at().toNanos() <= timeline.nowNanos()) {
             consider(next);
         }
+        if (stages.isEmpty()) {
+            followExclusion();
+        }
         timeline.after(WAKE_INTERVAL.toNanos(), this::wake);
+    }
+
+    /** Adds the nodes whose exclusion has ended, and only then removes the next. */
+    private void followExclusion() {
+        returning.stream()
+                .filter(node -> !isExcluded(node) && !survey.voters().contains(node))
+                .findFirst()
+                .ifPresentOrElse(this::readmit, () -> excluded.filter(
+                                node -> mayLeave(node) && survey.voters().size() >= EXCLUSION_VOTERS_MIN)
+                        .ifPresent(this::expel));
+    }
+
+    private boolean isExcluded(String node) {
+        return excluded.equals(Optional.of(node));
+    }
+
+    /** A node that left without having caught up would stay empty, and could found a new cluster with the next wiped founder. */
+    private boolean mayLeave(String node) {
+        return survey.voters().contains(node) && !survey.recovering().contains(node);
+    }
+
+    private void expel(String node) {
+        returning.add(node);
+        change(Operators.REMOVE_MEMBER, node, service -> service.remove(node));
+    }
+
+    /** If the next exclusion has begun, its removal is requested too, so that the cluster has two changes to deal with at once. */
+    private void readmit(String node) {
+        change(Operators.ADD_MEMBER, node, service -> {
+            var answer = service.add(node);
+            var next = excluded.filter(other -> !other.equals(node) && mayLeave(other));
+            if (next.isPresent() && survey.recovering().isEmpty() && survey.voters().size() > 1) {
+                changing = null;
+                returning.add(next.get());
+                var unused = service.remove(next.get()); // the survey reports the effect
+            }
+            return answer;
+        });
+        then(() -> survey.expectToCatchUp(List.of(node)));
+    }
+
+    /** Adds or removes a node for the fault {@code membership}. A removal is given up when the exclusion ends. */
+    private void change(String kind, String node, Function<Administration, Promise<?>> request) {
+        boolean isAddition = kind.equals(Operators.ADD_MEMBER);
+        var goal = (isAddition ? "the addition of " : "the removal of ") + node;
+        BooleanSupplier isCommitted = () -> survey.voters().contains(node) == isAddition;
+        var refusals = new ArrayDeque<String>();
+        changing = node;
+        timeline.audit().faultBegan(goal, Resource.NODES);
+        journal.accept("requests " + goal);
+        changes.accept(new Nemesis.Step(kind, true, node));
+        insist(
+                goal,
+                service -> {
+                    var answer = request.apply(service);
+                    answer.whenDone(outcome -> {
+                        if (outcome instanceof Outcome.Failed<?>(var error)) {
+                            refusals.clear();
+                            refusals.add(error.code() + ": " + error.text());
+                        }
+                    });
+                    return answer;
+                },
+                () -> isCommitted.getAsBoolean() || (!isAddition && !isExcluded(node)));
+        then(() -> {
+            changing = null;
+            timeline.audit().faultEnded(goal);
+            changes.accept(
+                    isCommitted.getAsBoolean()
+                            ? new Nemesis.Step(kind, false, "committed")
+                            : new Nemesis.Step(kind, false, "refused", Optional.ofNullable(refusals.peek())));
+        });
     }
 
     private void consider(AdminPlan.Step step) {
@@ -147,7 +284,7 @@ final class SimulatedOperator {
             stageBeganNanos = timeline.nowNanos();
             begin(fault);
             then(() -> {
-                change = null;
+                changing = null;
                 completed.add(step);
             });
         }
@@ -171,11 +308,11 @@ final class SimulatedOperator {
 
     /** The change may or may not have taken effect, so the wipe has to be fair in both cases. */
     private boolean mayWipeDuringChange(String node) {
-        if (change == null) {
+        if (changing == null) {
             return false;
         }
         var certainVoters = new ArrayList<>(survey.voters());
-        certainVoters.remove(change.node());
+        certainVoters.remove(changing);
         return canSpareDisk(node, certainVoters) && areOthersIntact(node);
     }
 
@@ -188,6 +325,9 @@ final class SimulatedOperator {
     }
 
     private void begin(AdminFault fault) {
+        if (fault instanceof AdminFault.Remove || fault instanceof AdminFault.MistakenRemoval) {
+            returning.remove(fault.node());
+        }
         switch (fault) {
             case AdminFault.Add add -> add(add);
             case AdminFault.Remove remove -> remove(remove);
@@ -206,7 +346,7 @@ final class SimulatedOperator {
     private void add(AdminFault.Add add) {
         var node = add.node();
         Function<Administration, Promise<?>> request = service -> service.add(node);
-        change = add;
+        changing = node;
         machine(node).switchOff();
         machine(node).wipe(joining(node, add.peers()));
         if (!add.startsFirst()) {
@@ -230,7 +370,7 @@ final class SimulatedOperator {
         if (stopsFirst) {
             stop(List.of(node));
         } else {
-            change = remove;
+            changing = node;
         }
         journal.accept("removes " + node);
         insist(
@@ -246,13 +386,16 @@ final class SimulatedOperator {
     }
 
     private void wipe(String node) {
-        var machine = machine(node);
-        var first = machine.identity();
+        target.kill(node);
+        target.wipe(node);
+        access.wiped(node);
+        var machine = target.simulated(node);
         // With its first arguments, a sole founder could not tell this start from its first, and would found again.
-        boolean wouldFound = first.nodeIds().size() == 1 && !first.arguments().contains(Administration.JOIN);
-        machine.wipe(wouldFound ? joining(node, survey.voters()) : first);
-        journal.accept("wipes " + node + " and restarts " + describe(node));
-        machine.switchOn();
+        machine.filter(it -> it.identity().nodeIds().size() == 1
+                        && !it.identity().arguments().contains(Administration.JOIN))
+                .ifPresent(it -> it.wipe(joining(node, survey.voters())));
+        journal.accept("wipes " + node + " and restarts " + (machine.isPresent() ? describe(node) : "it"));
+        machine.filter(SimulatedNode::isSwitchedOff).ifPresentOrElse(SimulatedNode::switchOn, () -> target.restart(node));
         survey.expectToCatchUp(List.of(node));
     }
 
@@ -312,15 +455,15 @@ final class SimulatedOperator {
 
     /** Sends a request to the node that has confirmed the voters, and returns its answer if it could be sent. */
     private Optional<Promise<?>> send(Function<Administration, Promise<?>> request) {
-        var leader = survey.leader().map(this::machine);
+        var leader = survey.leader();
         if (leader.isEmpty()) {
             return Optional.empty();
         }
         survey.outdate();
         nextRequestNanos = timeline.nowNanos() + RETRY_INTERVAL.toNanos();
         var answers = new ArrayList<Promise<?>>();
-        if (leader.get().progress().isPresent()) { // or it has restarted since
-            leader.get().administer(service -> answers.add(request.apply(service)));
+        if (access.progress(leader.get()).isPresent()) { // or it has restarted since
+            access.administer(leader.get(), service -> answers.add(request.apply(service)));
         }
         return answers.stream().findFirst();
     }
@@ -354,11 +497,10 @@ final class SimulatedOperator {
     }
 
     private SimulatedNode<?, ?> machine(String id) {
-        var machine = machines.get(id);
-        if (machine == null) {
-            throw new IllegalStateException(id + " is reported as a member, but the nodes are " + machines.keySet());
+        if (!administers(id)) {
+            throw new IllegalStateException(id + " is reported as a member, but the nodes are " + machines);
         }
-        return machine;
+        return target.simulated(id).orElseThrow();
     }
 
     private void then(Runnable action) {

@@ -1,4 +1,4 @@
-package dev.gyre.core.simulation;
+package dev.gyre.core.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

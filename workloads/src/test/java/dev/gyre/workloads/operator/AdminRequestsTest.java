@@ -8,6 +8,11 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
+import java.util.ArrayList;
+import dev.gyre.core.simulation.Operators;
+import dev.gyre.core.nemesis.Faults;
+import dev.gyre.core.nemesis.Agenda;
+import dev.gyre.core.nemesis.FaultTarget;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.nemesis.FaultType;
 import dev.gyre.core.simulation.Timeline;
@@ -20,8 +25,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the faults that send administrative requests, against nodes whose replies the test chooses. */
-class OperatorTest {
+/** Tests the operator and its administrative requests, against nodes whose replies the test chooses. */
+class AdminRequestsTest {
     private static final List<String> NODES = List.of("n0", "n1", "n2");
     private static final String TIMEOUT = "";
     private static final String CAUGHT_UP = "{'type':'raft_status_ok','appliedIndex':3,'problems':[]}";
@@ -29,12 +34,16 @@ class OperatorTest {
     private record Request(String summary, Consumer<Optional<ObjectNode>> over) {}
 
     private final Timeline timeline = new Timeline();
-    private final Operator.Target target = mock(Operator.Target.class);
+    private final Rescaler.Target target = mock(Rescaler.Target.class);
+    private final FaultTarget cluster = mock(FaultTarget.class);
+    private final List<String> changes = new ArrayList<>();
+    private final AdminRequests access = new AdminRequests(timeline, target, NODES);
     private final Queue<Request> requests = new ArrayDeque<>();
 
     @BeforeEach
     void collectRequests() {
-        when(target.nodes()).thenReturn(NODES);
+        when(cluster.nodes()).thenReturn(NODES);
+        when(cluster.agenda()).thenReturn(new Agenda(timeline));
         when(target.live()).thenReturn(NODES);
         doAnswer(call -> {
                     ObjectNode body = call.getArgument(1);
@@ -47,16 +56,14 @@ class OperatorTest {
     }
 
     private FaultType fault(String name) {
-        return fault(name, false);
-    }
-
-    private FaultType fault(String name, boolean mayOverlap) {
-        return ((OperatorFault) OperatorFaults.named(name))
-                .forRun(new Operator(name, timeline, target, mayOverlap, step -> {}));
+        var operators = new Operators(cluster, action -> {}, step -> changes.add(step.fault() + " " + step.description()));
+        operators.add(NODES, access);
+        return operators.bind(Operators.named(name));
     }
 
     private void passTime() {
-        while (timeline.runNext(Long.MAX_VALUE)) {}
+        long untilNanos = timeline.nowNanos() + 5_000_000_000L;
+        while (timeline.runNext(untilNanos)) {}
     }
 
     /** Expects a request, and answers it. */
@@ -72,17 +79,18 @@ class OperatorTest {
     }
 
     @Test
-    void nodeThatMayHaveBeenRemovedIsAddedBeforeTheNextIsRemoved() throws Exception {
-        var fault = fault(OperatorFaults.MEMBERSHIP);
-        fault.inject(target, List.of("n0"));
+    void removalThatMayHaveHappenedIsSettledAndUndoneBeforeTheNext() throws Exception {
+        var fault = fault(Faults.MEMBERSHIP);
+        fault.inject(cluster, List.of("n0"));
         answer("n1: raft_remove_member n0", "{'type':'error','code':11}");
-        answer("n2: raft_remove_member n0", TIMEOUT);
-        fault.heal(target, List.of("n0"));
-        fault.inject(target, List.of("n1"));
+        answer("n2: raft_remove_member n0", "{'type':'error','code':13}");
+        fault.heal(cluster, List.of("n0"));
+        fault.inject(cluster, List.of("n1"));
 
-        answer("n2: raft_status", CAUGHT_UP);
-        answer("n1: raft_add_member n0", "{'type':'error','code':22}");
-        // The removal that timed out takes effect only now.
+        answer("n1: raft_remove_member n0", "{'type':'error','code':11}");
+        answer("n2: raft_remove_member n0", "{'type':'error','code':22}");
+        answer("n1: raft_add_member n0", "{'type':'raft_members_ok','voters':['n0','n1','n2']}");
+        // A copy of the first removal takes effect only now.
         answer("n2: raft_remove_member n1", "{'type':'raft_members_ok','voters':['n2']}");
         answer("n1: raft_add_member n0", "{'type':'raft_members_ok','voters':['n0','n2']}");
 
@@ -92,53 +100,49 @@ class OperatorTest {
 
     @Test
     void removalThatAPausedNodeCarriesOutLateIsUndone() throws Exception {
-        var fault = fault(OperatorFaults.MEMBERSHIP);
-        fault.inject(target, List.of("n0"));
+        var fault = fault(Faults.MEMBERSHIP);
+        fault.inject(cluster, List.of("n0"));
         answer("n1: raft_remove_member n0", TIMEOUT);
-        fault.heal(target, List.of("n0"));
+        fault.heal(cluster, List.of("n0"));
         answer("n1: raft_status", TIMEOUT);
-        answer("n2: raft_add_member n0", "{'type':'error','code':22}");
-
         answer("n1: raft_status", CAUGHT_UP);
 
+        answer("n2: raft_remove_member n0", "{'type':'error','code':22}");
         answer("n1: raft_add_member n0", "{'type':'raft_members_ok','voters':['n0','n1','n2']}");
         passTime();
         assertThat(requests).isEmpty();
+        assertThat(changes)
+                .containsExactly("remove-member n0", "remove-member committed", "add-member n0", "add-member committed");
     }
 
     @Test
-    void overlappingRemovalDoesNotWaitForAnAdditionWhoseLateReplyMisleadsNobody() throws Exception {
-        var fault = fault(OperatorFaults.MEMBERSHIP, true);
-        fault.inject(target, List.of("n0"));
-        answer("n1: raft_remove_member n0", "{'type':'raft_members_ok','voters':['n1','n2']}");
-        passTime();
-        fault.heal(target, List.of("n0"));
-        fault.inject(target, List.of("n1"));
-        passTime();
-        assertThat(requests).hasSize(2);
+    void refusedRemovalIsGivenUpWhenItsFaultEnds() throws Exception {
+        var fault = fault(Faults.MEMBERSHIP);
+        fault.inject(cluster, List.of("n0"));
+        answer("n1: raft_remove_member n0", "{'type':'error','code':11}");
+        fault.heal(cluster, List.of("n0"));
 
-        requests.add(requests.remove());
-        answer("n0: raft_remove_member n1", "{'type':'raft_members_ok','voters':['n0','n2']}");
-        answer("n2: raft_add_member n0", "{'type':'raft_members_ok','voters':['n0','n1','n2']}");
-        fault.heal(target, List.of("n1"));
-
-        answer("n2: raft_add_member n1", "{'type':'raft_members_ok','voters':['n0','n1','n2']}");
         passTime();
         assertThat(requests).isEmpty();
+        assertThat(changes).containsExactly("remove-member n0", "remove-member refused");
     }
 
     @Test
     void processIsWipedOnlyWhenEveryNodeHasCaughtUpSinceItsOwnWipe() throws Exception {
-        var fault = fault(OperatorFaults.WIPE);
+        NODES.forEach(access::wiped);
+        var fault = fault(Faults.WIPE);
         answer("n0: raft_status", CAUGHT_UP);
         answer("n1: raft_status", CAUGHT_UP);
         answer("n2: raft_status", "{'type':'raft_status_ok','appliedIndex':0,'problems':[]}");
-        assertThat(fault.inject(target, List.of("n0"))).startsWith("skipped: n2");
+        passTime();
+        assertThat(fault.inject(cluster, List.of("n0"))).startsWith("skipped: n2");
         answer("n2: raft_status", CAUGHT_UP);
-        assertThat(fault.inject(target, List.of("n0"))).isEqualTo("[n0]");
+        passTime();
+        assertThat(fault.inject(cluster, List.of("n0"))).isEqualTo("[n0]");
 
         answer("n0: raft_status", "{'type':'raft_status_ok','appliedIndex':3,'problems':['n0 lacks entries']}");
-        assertThat(fault.inject(target, List.of("n1"))).startsWith("skipped: n0");
-        verify(target).wipe(any());
+        passTime();
+        assertThat(fault.inject(cluster, List.of("n1"))).startsWith("skipped: n0");
+        verify(cluster).wipe(any());
     }
 }
