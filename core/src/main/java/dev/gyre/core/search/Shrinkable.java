@@ -1,5 +1,6 @@
 package dev.gyre.core.search;
 
+import java.util.function.LongPredicate;
 import dev.gyre.core.nemesis.ScheduledFault;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -27,6 +28,9 @@ public interface Shrinkable<S> {
 
     /** Returns this script with other faults of the nemesis. */
     S withFaults(List<ScheduledFault> faults);
+
+    /** Returns this script with only those of its planned faults whose time passes a test. Repairs stay. */
+    S withPlanned(LongPredicate keepsNanos);
 
     /** Returns the other lists of the script, in the order in which they are reduced. */
     List<Part<S, ?>> parts();

@@ -46,19 +46,7 @@ public final class Shrinker<S extends Shrinkable<S>> {
      * @param reproduces runs a script, and returns whether it fails in the same way
      */
     public static <S extends Shrinkable<S>> S shrink(S failing, Predicate<S> reproduces, ShrinkBudget budget) {
-        return shrink(failing, List.of(), reproduces, budget);
-    }
-
-    /**
-     * Shrinks a script about whose failure something is known.
-     *
-     * @param guesses the changes that are tried first, in order. Each is kept if the run still fails
-     */
-    public static <S extends Shrinkable<S>> S shrink(
-            S failing, List<UnaryOperator<S>> guesses, Predicate<S> reproduces, ShrinkBudget budget) {
-        var shrinker = new Shrinker<>(failing, reproduces, budget);
-        shrinker.tryEach(script -> guesses);
-        return shrinker.shrink();
+        return new Shrinker<>(failing, reproduces, budget).shrink();
     }
 
     private S shrink() {

@@ -1,9 +1,11 @@
 package dev.gyre.core.simulation;
 
+import java.util.function.UnaryOperator;
+import dev.gyre.core.explain.Blame;
 import dev.gyre.core.audit.Observations;
 import dev.gyre.core.audit.UnexplainedFinding;
 import dev.gyre.core.search.Coverage;
-import dev.gyre.core.search.Trial;
+import dev.gyre.core.search.ScriptedTrial;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -13,21 +15,16 @@ import java.util.stream.Stream;
  * The result of a run that may have failed.
  *
  * @param command the command that replays the seed, if the test framework has supplied one
- * @param script the script that repeats the run
+ * @param script the script that the run was given, which includes the parts that it never reached, or else the one that it has drawn
  */
-record Attempt(long seed, Optional<String> command, ScenarioScript script, RunLog log, Optional<Throwable> failure)
-        implements Trial {
+record Attempt(long seed, Optional<String> command, ScenarioScript script, long steps, RunLog log, Optional<Throwable> failure)
+        implements ScriptedTrial<ScenarioScript> {
     Report reportOrThrow() {
         if (failure.isPresent()) {
             throw FailureReport.of(this);
         }
         var simulated = Duration.ofNanos(log.timeline().nowNanos());
         return new Report(seed, log.trace().hash(), log.trace().events(), simulated);
-    }
-
-    /** Returns this result with the script that the run was given, which includes the parts that it never reached. */
-    Attempt following(ScenarioScript given) {
-        return new Attempt(seed, command, given, log, failure);
     }
 
     Observations observations() {
@@ -49,12 +46,33 @@ record Attempt(long seed, Optional<String> command, ScenarioScript script, RunLo
         return log.coverage().map(Coverage::reached).orElse(List.of());
     }
 
-    Optional<HistoryViolation> violation() {
+    @Override
+    public List<Long> strikeNanos() {
+        return log.strikeNanos();
+    }
+
+    @Override
+    public String verdict() {
+        return failure.map(Throwable::getMessage).orElse("");
+    }
+
+    @Override
+    public List<Blame> blamed() {
+        return violation().map(HistoryViolation::blamed).orElse(List.of());
+    }
+
+    @Override
+    public List<UnaryOperator<ScenarioScript>> guesses() {
+        return violation().map(HistoryViolation::guesses).orElse(List.of());
+    }
+
+    private Optional<HistoryViolation> violation() {
         return failure.filter(HistoryViolation.class::isInstance).map(HistoryViolation.class::cast);
     }
 
     /** Identifies the failure by its exception class and the line of the check that raised it. */
-    Optional<String> signature() {
+    @Override
+    public Optional<String> signature() {
         if (failure.orElse(null) instanceof HistoryViolation violation && violation.getCause() == null) {
             return Optional.of("history " + violation.kind());
         }

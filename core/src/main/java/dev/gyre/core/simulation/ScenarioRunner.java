@@ -1,22 +1,18 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.search.FailedRun;
 import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.audit.Observations;
-import dev.gyre.core.explain.Blame;
-import dev.gyre.core.explain.Replayable;
 import dev.gyre.core.explain.Reporting;
-import dev.gyre.core.explain.Rerun;
 import dev.gyre.core.harness.Lineage;
 import dev.gyre.core.harness.ShrinkBudget;
 import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.search.PassReport;
-import dev.gyre.core.search.Shrinker;
 import dev.gyre.core.search.Subject;
 import dev.gyre.core.search.Sweep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Runs a scenario on the cluster of a simulation, and sums up the seeds that pass. */
@@ -46,9 +42,13 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
         return attempt(new RandomStreams(seed), Optional.empty(), showsOutput ? runLog : runLog.capturingOutput());
     }
 
+    Attempt attempt(RandomStreams given, Optional<ScenarioScript> script, RunLog runLog) {
+        return attempt(given, script, runLog, Long.MAX_VALUE);
+    }
+
     /** Runs a script or, without one, what the streams draw. Returns a failure instead of throwing it. */
     @SuppressWarnings("try") // the guard and the capture work by being open
-    Attempt attempt(RandomStreams given, Optional<ScenarioScript> script, RunLog runLog) {
+    private Attempt attempt(RandomStreams given, Optional<ScenarioScript> script, RunLog runLog, long stepsMax) {
         long seed = given.seed();
         simulation.runListener().accept(seed);
         var command = simulation.commandFor(seed);
@@ -64,12 +64,12 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
                 simulation.plan().ifPresent(this::requireWithinChaos);
             }
             cluster.start();
-            run.play(scenario);
-            return new Attempt(seed, command, run.script(), runLog, Optional.empty());
+            run.play(scenario, stepsMax);
+            return new Attempt(seed, command, script.orElseGet(run::script), run.steps(), runLog, Optional.empty());
         } catch (SimulatedCluster.UnsupportedFault e) {
             throw e;
         } catch (Exception | AssertionError e) {
-            return new Attempt(seed, command, run.script(), runLog, Optional.of(e));
+            return new Attempt(seed, command, script.orElseGet(run::script), run.steps(), runLog, Optional.of(e));
         } finally {
             runLog.timeline().endRun();
         }
@@ -141,7 +141,7 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
         }
         return budget.flatMap(it -> shrink(found, it, reporting))
                 .or(() -> reporting
-                        .explain(new Failed(this, found, false))
+                        .explain(failed(found))
                         .map(explanation -> FailureReport.explained(found, explanation, reporting)))
                 .orElseGet(() -> FailureReport.notRecurring(found));
     }
@@ -152,62 +152,28 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
                 ? new ScenarioRunner<>(
                         simulation.copy().stepBudget(Math.min(simulation.stepBudget(), LIVELOCK_STEPS)), scenario)
                 : this;
-        Predicate<ScenarioScript> reproduces = script ->
-                quick.follow(found.seed(), script, RunLog.plain()).signature().equals(found.signature());
-        var whole = found.script();
-        var smallest = budget.takeRun(whole::describeSize) && reproduces.test(whole)
-                ? Shrinker.shrink(
-                        whole, found.violation().map(HistoryViolation::guesses).orElse(List.of()), reproduces, budget)
-                : whole;
-        var shrunk = follow(found.seed(), smallest, RunLog.plain()).following(smallest);
-        return shrunk.failure()
-                .flatMap(failure -> reporting.explain(new Failed(quick, shrunk, true)))
-                .map(explanation -> FailureReport.shrunk(shrunk, whole, budget, explanation, reporting));
+        var whole = quick.failed(found);
+        var unshrunk = Optional.of(new FailedRun<>(whole.runner(), Optional.of(found.script()), found));
+        return whole.shrink(Optional.empty(), budget).or(() -> unshrunk.filter(any -> budget.isSpent())).flatMap(smallest -> {
+            // The message of a livelock must name the budget of the test.
+            var shown = quick.equals(this)
+                    ? smallest.trial()
+                    : failed(found).runner().repeat(smallest.script(), Optional.empty(), Long.MAX_VALUE);
+            return shown.failure()
+                    .flatMap(failure -> reporting.explain(smallest))
+                    .map(explanation -> FailureReport.shrunk(shown, found.script(), budget, explanation, reporting));
+        });
     }
 
-    private Attempt follow(long seed, ScenarioScript script, RunLog runLog) {
-        return attempt(new RandomStreams(seed), Optional.of(script), runLog.capturingOutput());
-    }
-
-    /** A failed run, which has followed either its script or its seed. */
-    private record Failed(ScenarioRunner<?> runner, Attempt attempt, boolean followsScript) implements Replayable {
-        @Override
-        public boolean fails(Rerun rerun) {
-            var streams = new RandomStreams(attempt.seed()).stable().varying(rerun);
-            var script = followsScript ? Optional.of(shared(rerun)) : Optional.<ScenarioScript>empty();
-            return runner.attempt(streams, script, RunLog.of(rerun).capturingOutput())
-                    .signature()
-                    .equals(attempt.signature());
-        }
-
-        /** Returns the script without the faults that begin in another future. Repairs stay. */
-        private ScenarioScript shared(Rerun rerun) {
-            var script = attempt.script();
-            if (rerun.recorder().isPresent()) {
-                return script;
-            }
-            long begun =
-                    attempt.log().strikeNanos().stream().filter(rerun::shares).count();
-            return script.withFaults(script.faults().stream().limit(begun).toList())
-                    .withPlan(script.plan().steps().stream()
-                            .filter(step -> rerun.shares(step.at().toNanos())
-                                    || PlannedFaults.nameOf(step.fault()).isEmpty())
-                            .toList());
-        }
-
-        @Override
-        public String verdict() {
-            return attempt.failure().map(Throwable::getMessage).orElse("");
-        }
-
-        @Override
-        public List<Blame> blamed() {
-            return attempt.violation().map(HistoryViolation::blamed).orElse(List.of());
-        }
-
-        @Override
-        public boolean hasFutures() {
-            return followsScript;
-        }
+    private FailedRun<ScenarioScript, Attempt> failed(Attempt found) {
+        return new FailedRun<>(
+                (script, rerun, stepsMax) -> {
+                    var streams = new RandomStreams(found.seed()).stable();
+                    var runLog = rerun.map(RunLog::of).orElseGet(RunLog::plain);
+                    return attempt(
+                            rerun.map(streams::varying).orElse(streams), script, runLog.capturingOutput(), stepsMax);
+                },
+                Optional.empty(),
+                found);
     }
 }

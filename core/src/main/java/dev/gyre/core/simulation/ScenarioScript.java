@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import java.util.function.LongPredicate;
 import dev.gyre.core.nemesis.ScheduledFault;
 import dev.gyre.core.search.Shrinkable;
 import dev.gyre.core.simulation.RecordingRandom.Action;
@@ -98,6 +99,14 @@ record ScenarioScript(
 
     ScenarioScript withPlan(List<FaultPlan.Step> steps) {
         return new ScenarioScript(groups, timeLimitNanos, faults, new FaultPlan(steps), actions, settles);
+    }
+
+    @Override
+    public ScenarioScript withPlanned(LongPredicate keepsNanos) {
+        return withPlan(plan.steps().stream()
+                .filter(step -> keepsNanos.test(step.at().toNanos())
+                        || PlannedFaults.nameOf(step.fault()).isEmpty())
+                .toList());
     }
 
     /** Returns this script with only the actions at the given times. */

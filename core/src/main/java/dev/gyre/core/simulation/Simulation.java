@@ -889,8 +889,7 @@ public final class Simulation<M, S> {
      * @throws SimulationFailure if the run fails
      */
     public Report run(long seed, Scenario<M> scenario) {
-        return reportOf(new ScenarioRunner<>(this, scenario)
-                .attempt(new RandomStreams(seed), Optional.empty(), RunLog.plain()));
+        return reportOf(new ScenarioRunner<>(this, scenario).attempt(new RandomStreams(seed), Optional.empty(), RunLog.plain()));
     }
 
     /**

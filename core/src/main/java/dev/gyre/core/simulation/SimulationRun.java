@@ -70,6 +70,8 @@ public final class SimulationRun<M> {
     /** The number of {@link #every} actions that have become due. */
     private int due;
 
+    private long steps;
+    private long stepsMax = Long.MAX_VALUE;
     private boolean isSettled;
     private boolean isPhaseOver;
     private boolean hasFinishedEarly;
@@ -402,6 +404,10 @@ public final class SimulationRun<M> {
         return agenda.nowNanos();
     }
 
+    long steps() {
+        return steps;
+    }
+
     /** Returns the script that repeats this run. */
     ScenarioScript script() {
         return world.script().withFaults(cluster.strikes()).withActions(random.actions());
@@ -417,8 +423,9 @@ public final class SimulationRun<M> {
         cluster.scripted().inject(fault);
     }
 
-    /** Goes through the phases of a run: faults, the time to settle, the last requests, and the checks. */
-    void play(Scenario<M> scenario) {
+    /** Goes through the phases of a run: faults, the time to settle, the last requests, and the checks. It fails after so many steps. */
+    void play(Scenario<M> scenario, long stepLimit) {
+        stepsMax = stepLimit;
         cluster.startFaults();
         scenario.play(this);
         do {
@@ -571,6 +578,9 @@ public final class SimulationRun<M> {
     private void advanceWhile(BooleanSupplier continues, long untilNanos) {
         do {
             log.requireNoNodeFailure();
+            if (++steps >= stepsMax) {
+                throw new Livelock("the run has reached its limit of " + stepsMax + " steps");
+            }
             budget.exceeded().ifPresent(livelock -> {
                 timeline.recorder().ifPresent(recorder -> recorder.aborted(livelock));
                 throw new Livelock(livelock);

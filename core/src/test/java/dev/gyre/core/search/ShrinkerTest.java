@@ -2,6 +2,7 @@ package dev.gyre.core.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.function.LongPredicate;
 import dev.gyre.core.harness.ShrinkBudget;
 import dev.gyre.core.nemesis.ScheduledFault;
 import java.time.Duration;
@@ -15,6 +16,11 @@ import org.junit.jupiter.api.Test;
 class ShrinkerTest {
     /** A script of nothing but faults, whose length cannot change. */
     private record OnlyFaults(List<ScheduledFault> faults) implements Shrinkable<OnlyFaults> {
+        @Override
+        public OnlyFaults withPlanned(LongPredicate keepsNanos) {
+            return this;
+        }
+
         @Override
         public long timeLimitNanos() {
             return 100;

@@ -37,6 +37,7 @@ class SimulatedOperatorTest {
     private Duration recovery = Duration.ZERO;
 
     private int refusals;
+    private boolean isFounded;
 
     record Ping() {}
 
@@ -47,7 +48,7 @@ class SimulatedOperatorTest {
         starts.add(new Start(node.nodeId(), node.nowNanos(), isEmpty, node.nodeIds(), node.arguments()));
         node.storage().open("data");
         var unused = node.storage().sync();
-        long readyNanos = isEmpty && node.nowNanos() > 0 ? node.nowNanos() + recovery.toNanos() : 0;
+        long readyNanos = isEmpty && (isFounded || node.nowNanos() > 0) ? node.nowNanos() + recovery.toNanos() : 0;
         SimulationHooks.of(node).administer(new Administration() {
             @Override
             public Promise<Members> members() {
@@ -258,8 +259,10 @@ class SimulatedOperatorTest {
         var simulation = Simulation.of(Ping.class, this::member).nemesis("wipe").chaos(ofSeconds(60));
         for (long seed = 1; seed <= 5; seed++) {
             var wipes = new ArrayList<Long>(); // in the time of the run, because a node's clock restarts with it
+            isFounded = false;
             simulation.run(seed, run -> {
                 found(run);
+                isFounded = true;
                 run.every(Duration.ofMillis(10), () -> {
                     while (wipes.size() < starts.size()) {
                         wipes.add(run.nowNanos());

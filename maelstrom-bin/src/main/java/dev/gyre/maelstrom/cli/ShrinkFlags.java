@@ -1,12 +1,14 @@
 package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.harness.ShrinkBudget;
-import dev.gyre.workloads.shrink.Shrunk;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
 /** The flag that limits the time for shrinking. */
 final class ShrinkFlags {
+    /** The maximum number of attempts. Most runs need 100 to 500, of 5 to 100 ms each. */
+    private static final int RUNS_MAX = 2_000;
+
     @Option(
             names = "--shrink-time",
             paramLabel = "SECONDS",
@@ -22,6 +24,6 @@ final class ShrinkFlags {
      */
     ShrinkBudget budget(Console console) {
         var time = Duration.ofNanos(FlagParsers.nanos("--shrink-time", seconds));
-        return new ShrinkBudget(Shrunk.RUNS_MAX, time, console.progressEveryNanos(), console::progress);
+        return new ShrinkBudget(RUNS_MAX, time, console.progressEveryNanos(), console::progress);
     }
 }

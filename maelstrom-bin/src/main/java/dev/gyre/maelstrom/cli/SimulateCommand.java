@@ -14,11 +14,10 @@ import dev.gyre.maelstrom.store.RunArguments;
 import dev.gyre.maelstrom.store.StoreFolder;
 import dev.gyre.workloads.engine.RunObserver;
 import dev.gyre.workloads.result.SweepSummary;
-import dev.gyre.workloads.shrink.FailedRun;
+import dev.gyre.workloads.result.Story;
 import dev.gyre.workloads.shrink.Script;
 import dev.gyre.workloads.shrink.ScriptFile;
 import dev.gyre.workloads.shrink.ScriptRunner;
-import dev.gyre.workloads.shrink.Shrunk;
 import dev.gyre.workloads.sweep.SweepTotals;
 import dev.gyre.workloads.text.Phrases;
 import java.io.IOException;
@@ -173,7 +172,7 @@ final class SimulateCommand extends Subcommand {
         invalid.flatMap(seed -> seed.trial().run().wrongCall()).ifPresent(problem -> {
             throw new UsageError(problem);
         });
-        invalid.map(seed -> seed.trial().observations().findingLines(false))
+        invalid.map(seed -> seed.trial().simulated().observations().findingLines(false))
                 .orElseGet(totals.summary()::findingLines)
                 .forEach(finding -> console.note("Warning: " + finding));
         return invalid.isPresent()
@@ -297,7 +296,7 @@ final class SimulateCommand extends Subcommand {
             console.progress("shrinking the failure of seed " + seed.number());
             shrunk = shrink(report.folder().path(), settings, nodes, Optional.empty(), seed.trial(), budget);
         }
-        shrunk.map(it -> FailedRun.briefly(it.run(), it.results()))
+        shrunk.map(it -> Story.briefly(it.run(), it.results()))
                 .orElse(seed.trial().results().sentences())
                 .forEach(console::print);
         console.print("");
@@ -383,15 +382,15 @@ final class SimulateCommand extends Subcommand {
             ScriptRunner.Outcome before,
             ShrinkBudget budget)
             throws IOException {
-        var shrunk = Shrunk.of(subject(settings, nodes), before, script(folder.resolve(RunReport.SHRUNK)), budget);
+        var shrunk = subject(settings, nodes).failed(script, before).shrink(script(folder.resolve(RunReport.SHRUNK)), budget);
         if (shrunk.isEmpty()) {
             return Optional.empty();
         }
-        console.progress(
-                "storing the shrunk run: " + shrunk.get().after().script().describeSize());
+        var smallest = Optional.of(shrunk.get().trial().script());
+        var heading = smallest.get().describeShrinking(before.script());
+        console.progress("storing the shrunk run: " + smallest.get().describeSize());
         var inner = new StoreFolder(Files.createDirectories(folder.resolve(RunReport.SHRUNK)));
         Files.createDirectories(inner.resolve(StoreFolder.LOGS));
-        var smallest = Optional.of(shrunk.get().after().script());
         var runner = new TestRunner(store, console);
         var report = runner.simulate(settings, arguments(settings), nodes.program(), smallest, inner);
         if (report.failure().isPresent()) {
@@ -399,12 +398,12 @@ final class SimulateCommand extends Subcommand {
                     new StoreFolder(folder),
                     script.map(given -> settings.following(given, nodes.program()))
                             .orElse(settings),
-                    shrunk.get().before(),
-                    report.failure().get().shrunk(shrunk.get().heading()));
+                    before,
+                    report.failure().get().shrunk(heading));
         }
-        var lines = new ArrayList<>(List.of(shrunk.get().heading() + ":"));
+        var lines = new ArrayList<>(List.of(heading + ":"));
         lines.addAll(withPage(report, settings, nodes, smallest).steps());
-        if (!shrunk.get().isMinimal()) {
+        if (budget.isSpent()) {
             lines.addAll(stoppedAtLimit(folder));
         }
         return Optional.of(report.with(lines));
@@ -434,7 +433,7 @@ final class SimulateCommand extends Subcommand {
             console.print("This run cannot be shrunk: its history is not invalid, or the failure is not reproducible.");
             return ExitCode.UNKNOWN;
         }
-        FailedRun.briefly(report.get().run(), report.get().results()).forEach(console::print);
+        Story.briefly(report.get().run(), report.get().results()).forEach(console::print);
         console.print("");
         printShrunk(report.get());
         console.print("");

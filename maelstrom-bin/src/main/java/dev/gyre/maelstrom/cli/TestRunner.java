@@ -28,7 +28,7 @@ import dev.gyre.workloads.engine.RunObserver;
 import dev.gyre.workloads.engine.RunResult;
 import dev.gyre.workloads.journal.JournalEntry;
 import dev.gyre.workloads.result.Results;
-import dev.gyre.workloads.shrink.FailedRun;
+import dev.gyre.workloads.result.Story;
 import dev.gyre.workloads.shrink.Script;
 import dev.gyre.workloads.shrink.ScriptFile;
 import dev.gyre.workloads.shrink.ScriptRunner;
@@ -54,6 +54,7 @@ record TestRunner(Path store, Console console) {
     /**
      * The results of a test, the folder that holds its files, and the explanation of its verdict unless it is valid.
      *
+     * @param outcome the run as a simulation, with these results, unless it had processes
      * @param steps the lines that show the steps to the failure and name its page, once it has been explained
      */
     record Report(
@@ -61,9 +62,10 @@ record TestRunner(Path store, Console console) {
             Results results,
             StoreFolder folder,
             Optional<FailureView> failure,
+            Optional<ScriptRunner.Outcome> outcome,
             List<String> steps) {
         Report with(List<String> lines) {
-            return new Report(run, results, folder, failure, lines);
+            return new Report(run, results, folder, failure, outcome, lines);
         }
     }
 
@@ -84,7 +86,7 @@ record TestRunner(Path store, Console console) {
             var run = execute(
                     settings, placement, workload, folder, new Observer(console, files, settings.logging(), true));
             return withPage(
-                    write(files, folder, settings, run, Results.of(run, settings.availability()), false), settings);
+                    write(files, folder, settings, run, Results.of(run, settings.availability()), Optional.empty()), settings);
         }
     }
 
@@ -110,14 +112,14 @@ record TestRunner(Path store, Console console) {
                     .onExit(aborted -> exited(
                             () -> {
                                 try (files) {
-                                    return write(files, folder, settings, aborted.run(), aborted.results(), true);
+                                    return write(files, folder, settings, aborted.run(), aborted.results(), Optional.of(aborted));
                                 }
                             },
                             settings,
                             aborted))
                     .run(script, new Observer(console, files, settings.logging(), false));
             var results = script.isPresent() ? outcome.results() : Results.of(outcome.run(), settings.availability());
-            return write(files, folder, settings, outcome.run(), results, true);
+            return write(files, folder, settings, outcome.run(), results, Optional.of(outcome));
         }
     }
 
@@ -133,7 +135,7 @@ record TestRunner(Path store, Console console) {
                     var folder = newFolder(settings);
                     Files.writeString(folder.resolve(ScriptFile.NAME), ScriptFile.write(aborted.script()));
                     try (var files = open(folder, settings, arguments)) {
-                        return write(files, folder, settings, aborted.run(), aborted.results(), true);
+                        return write(files, folder, settings, aborted.run(), aborted.results(), Optional.of(aborted));
                     }
                 },
                 settings,
@@ -179,7 +181,7 @@ record TestRunner(Path store, Console console) {
      */
     Report withPage(Report report, TestSettings settings, ScriptRunner runner, Optional<Script> script, int step)
             throws IOException {
-        var run = new FailedRun(runner, script, report.run, report.results);
+        var run = runner.failed(script, report.outcome.orElseThrow());
         if (report.failure.isEmpty()) {
             if (step == 0) {
                 return report;
@@ -213,7 +215,7 @@ record TestRunner(Path store, Console console) {
                 "maelstrom replay " + ReplayCommand.quoted(report.folder.path().toAbsolutePath());
         var page = new FailurePage(
                 settings.workload() + ", seed " + settings.plan().random().seed(),
-                String.join("\n", FailedRun.briefly(report.run, report.results)),
+                String.join("\n", Story.briefly(report.run, report.results)),
                 replay,
                 canStop ? replay + " --stop-at " : "");
         var lines = new ArrayList<>(ConsoleReport.lines(explanation));
@@ -239,11 +241,12 @@ record TestRunner(Path store, Console console) {
             TestSettings settings,
             RunResult<?, ?> run,
             Results results,
-            boolean isSimulated)
+            Optional<ScriptRunner.Outcome> simulated)
             throws IOException {
-        var failure = files.write(run, results, title(settings), describe(settings), isSimulated);
+        var failure = files.write(run, results, title(settings), describe(settings), simulated.isPresent());
         files.note(ResultsFormatter.text(results));
-        return new Report(run, results, folder, failure, List.of());
+        var judged = simulated.map(it -> new ScriptRunner.Outcome(it.simulated(), results, it.script()));
+        return new Report(run, results, folder, failure, judged, List.of());
     }
 
     private static String title(TestSettings settings) {

@@ -9,7 +9,7 @@ import dev.gyre.workloads.engine.RunResult;
 import dev.gyre.workloads.journal.JournalEntry;
 import dev.gyre.workloads.journal.JournalReader;
 import dev.gyre.workloads.result.Results;
-import dev.gyre.workloads.shrink.FailedRun;
+import dev.gyre.workloads.result.Story;
 import dev.gyre.workloads.simulate.RecordingObserver;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ public final class JournalExplainer {
 
     /** Returns the explanation of a run that is not valid. */
     public static Explanation explain(Path journal, RunResult<?, ?> run, Results results) throws IOException {
-        var blamed = FailedRun.blamed(run, results);
+        var blamed = Story.blames(run, results);
         var recorder = new Recorder();
         read(journal, run, recorder);
         var end = recorder.forEnd(blamed);

@@ -1,11 +1,13 @@
 package dev.gyre.maelstrom.mutants;
 
+import dev.gyre.workloads.shrink.ScriptRunner.Outcome;
+import dev.gyre.core.search.FailedRun;
 import dev.gyre.core.explain.ConsoleReport;
 import dev.gyre.core.explain.Reporting;
 import dev.gyre.core.harness.ShrinkBudget;
 import dev.gyre.workloads.shrink.ScriptFile;
 import dev.gyre.workloads.shrink.ScriptRunner;
-import dev.gyre.workloads.shrink.Shrunk;
+import dev.gyre.workloads.shrink.Script;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,6 +18,7 @@ import java.util.Optional;
 /** Shrinks the first failing run of a mutant of each workload, and prints how much of it is left. */
 public final class ShrinkBenchmark {
     private static final int SEEDS_MAX = 40;
+    private static final int RUNS_MAX = 2_000;
     private static final double NANOS_PER_SECOND = 1e9;
 
     /** The largest share of its events that a shrunk run may keep and still count as small. */
@@ -34,11 +37,11 @@ public final class ShrinkBenchmark {
      * @param shrunk the run
      * @param replays whether it fails by the same anomaly when it is read back from its file
      */
-    record Case(Mutant mutant, Shrunk shrunk, boolean replays) {
+    record Case(Mutant mutant, Outcome before, FailedRun<Script, Outcome> shrunk, int runs, boolean replays) {
         /** Returns the fraction of the history's events that remain after shrinking. */
         double share() {
-            return (double) shrunk.after().run().events().size()
-                    / shrunk.before().run().events().size();
+            return (double) shrunk.trial().run().events().size()
+                    / before.run().events().size();
         }
     }
 
@@ -68,10 +71,10 @@ public final class ShrinkBenchmark {
                     "| %s | %s | %d | %d | %.1f %% | %d | %.1f | %s |%n",
                     mutant.workload(),
                     mutant.name(),
-                    one.shrunk.before().run().events().size(),
-                    one.shrunk.after().run().events().size(),
+                    one.before.run().events().size(),
+                    one.shrunk.trial().run().events().size(),
                     100 * one.share(),
-                    one.shrunk.runs(),
+                    one.runs,
                     seconds,
                     one.replays ? "yes" : "no");
             if (tells) {
@@ -94,19 +97,16 @@ public final class ShrinkBenchmark {
     static Case shrink(Mutant mutant) {
         int seeds = Hunt.of(mutant, 1, SEEDS_MAX).seeds().orElseThrow();
         ScriptRunner subject = Bed.subject(mutant.workload(), mutant.program(), seeds);
-        var shrunk = Shrunk.of(
-                        subject,
-                        subject.run(Optional.empty()),
-                        Optional.empty(),
-                        new ShrinkBudget(Shrunk.RUNS_MAX, Duration.ofHours(1), Long.MAX_VALUE, line -> {}))
-                .orElseThrow();
-        var stored = ScriptFile.read(ScriptFile.write(shrunk.after().script()));
+        var before = subject.run(Optional.empty());
+        var budget = new ShrinkBudget(RUNS_MAX, Duration.ofHours(1), Long.MAX_VALUE, line -> {});
+        var shrunk = subject.failed(Optional.empty(), before).shrink(Optional.empty(), budget).orElseThrow();
+        var stored = ScriptFile.read(ScriptFile.write(shrunk.trial().script()));
         var replayed = subject.run(Optional.of(stored)).results();
-        return new Case(mutant, shrunk, mutant.isExposedBy(replayed));
+        return new Case(mutant, before, shrunk, budget.runs(), mutant.isExposedBy(replayed));
     }
 
-    static List<String> steps(Shrunk shrunk) {
+    static List<String> steps(FailedRun<?, ?> shrunk) {
         return ConsoleReport.lines(
-                Reporting.ofProperties().explain(shrunk.smallest()).orElseThrow());
+                Reporting.ofProperties().explain(shrunk).orElseThrow());
     }
 }

@@ -12,7 +12,6 @@ import dev.gyre.testsupport.EveryCommit;
 import dev.gyre.testsupport.Slow;
 import dev.gyre.workloads.engine.FaultAndRequestSchedule;
 import dev.gyre.workloads.shrink.Script;
-import dev.gyre.workloads.shrink.Shrunk;
 import dev.gyre.workloads.simulate.Program;
 import java.time.Duration;
 import java.util.List;
@@ -67,7 +66,7 @@ class ShrinkTest {
 
         for (int budget : List.of(0, 3)) {
             runs.set(0);
-            assertThat(Shrunk.of(subject, before, Optional.empty(), runs(budget))
+            assertThat(subject.failed(Optional.empty(), before).shrink(Optional.empty(), runs(budget))
                             .isPresent())
                     .isEqualTo(budget > 0);
             assertThat(runs).hasValue(budget);
@@ -100,9 +99,9 @@ class ShrinkTest {
         var withoutFaults = subject.run(Optional.empty()).script().withFaults(List.of());
         var before = subject.run(Optional.of(withoutFaults));
 
-        var after = Shrunk.of(subject, before, Optional.empty(), runs(15))
+        var after = subject.failed(Optional.empty(), before).shrink(Optional.empty(), runs(15))
                 .orElseThrow()
-                .after();
+                .trial();
 
         assertThat(before.steps()).isLessThan(10_000);
         assertThat(after.steps()).isLessThan(before.steps());

@@ -1,5 +1,6 @@
 package dev.gyre.workloads.result;
 
+import dev.gyre.core.explain.Blame;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.checker.internal.References;
@@ -153,5 +154,21 @@ public record Story(List<Step> steps, int omittedAtEnd, long failedNanos) {
 
     private static String fitted(Object value) {
         return Phrases.fitted(value.toString(), VALUE_MAX);
+    }
+
+    /** Returns the operations that the verdict of a run names. An aborted run has failed at its end instead. */
+    public static List<Blame> blames(RunResult<?, ?> run, Results results) {
+        var indexes = blamed(run, results);
+        var named = run.history().stream()
+                .filter(operation -> run.failure().isEmpty() && indexes.contains(operation.index()))
+                .toList();
+        return Blame.of(named, operation -> run.nodeOf(operation.process()).orElse(""));
+    }
+
+    /** Returns the sentences to show above the steps of a run, which replace a checker's context. */
+    public static List<String> briefly(RunResult<?, ?> run, Results results) {
+        return run.failure().isEmpty() && run.stall().isEmpty()
+                ? results.sentences().subList(0, 1)
+                : results.sentences();
     }
 }

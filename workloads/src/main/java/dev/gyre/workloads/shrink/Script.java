@@ -1,5 +1,6 @@
 package dev.gyre.workloads.shrink;
 
+import java.util.function.LongPredicate;
 import dev.gyre.core.nemesis.ScheduledFault;
 import dev.gyre.core.search.Shrinkable;
 import dev.gyre.workloads.engine.FaultAndRequestSchedule;
@@ -26,6 +27,12 @@ public record Script(
     /** The length to which irrelevant pauses are shortened: usually enough for messages between nodes to arrive. */
     private static final long PAUSE_NANOS = 1_000_000;
 
+    /** The number of requests in the first prefix that is tried of a large run. It takes a fraction of a second. */
+    private static final int FIRST_PREFIX = 1_000;
+
+    /** Each prefix is this much shorter than the next and than the run, so together they cost a third of the run. */
+    private static final int PREFIX_GROWTH = 4;
+
     /** Rejects a run without nodes or clients. */
     public Script {
         nodes = List.copyOf(nodes);
@@ -48,9 +55,14 @@ public record Script(
                 schedule);
     }
 
-    /** Returns the number of faults plus the number of requests. */
-    public int size() {
-        return schedule.faults().size() + schedule.requests().size();
+    /** Returns the cuts that leave a short prefix, shortest first. A large run has often failed early. */
+    List<UnaryOperator<Script>> prefixes() {
+        var cuts = new ArrayList<UnaryOperator<Script>>();
+        for (int count = FIRST_PREFIX; count <= schedule.requests().size() / PREFIX_GROWTH; count *= PREFIX_GROWTH) {
+            long endNanos = schedule.requests().get(count).atNanos();
+            cuts.add(script -> script.timeLimitNanos > endNanos ? script.until(endNanos) : script);
+        }
+        return cuts;
     }
 
     Script with(FaultAndRequestSchedule other) {
@@ -61,6 +73,11 @@ public record Script(
     public String describeSize() {
         return Phrases.count(nodes.size(), "node") + ", " + Phrases.count(faults().size(), "fault") + " and "
                 + Phrases.count(schedule.requests().size(), "operation");
+    }
+
+    /** Describes how much smaller this script is than the one from which it was shrunk. */
+    public String describeShrinking(Script whole) {
+        return "Shrunk from " + whole.describeSize() + " to " + describeSize();
     }
 
     @Override
@@ -106,6 +123,11 @@ public record Script(
     @Override
     public Script withFaults(List<ScheduledFault> faults) {
         return with(new FaultAndRequestSchedule(faults, schedule.requests()));
+    }
+
+    @Override
+    public Script withPlanned(LongPredicate keepsNanos) {
+        return this; // all faults of a workload are those of the nemesis
     }
 
     Script withRequests(List<Request> requests) {

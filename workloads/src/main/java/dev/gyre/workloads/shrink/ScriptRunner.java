@@ -1,11 +1,15 @@
 package dev.gyre.workloads.shrink;
 
-import dev.gyre.core.audit.Observations;
+import dev.gyre.core.nemesis.ScheduledFault;
+import java.util.function.UnaryOperator;
+import dev.gyre.workloads.engine.HistoryEvent;
+import dev.gyre.workloads.result.Story;
+import dev.gyre.core.explain.Blame;
+import dev.gyre.core.search.FailedRun;
 import dev.gyre.core.checker.Validity;
 import dev.gyre.core.explain.Rerun;
 import dev.gyre.core.search.Coverage;
-import dev.gyre.core.search.Trial;
-import dev.gyre.core.simulation.Sometimes;
+import dev.gyre.core.search.ScriptedTrial;
 import dev.gyre.core.simulation.Transcript;
 import dev.gyre.workloads.engine.RunObserver;
 import dev.gyre.workloads.engine.RunPlan;
@@ -53,35 +57,61 @@ public record ScriptRunner(
         return new ScriptRunner(plan, workload, options, program, availability, handler);
     }
 
-    /**
-     * A finished and checked run.
-     *
-     * @param run everything that the run recorded
-     * @param results its verdict
-     * @param script the script that repeats it
-     * @param nanos the virtual time that it took
-     * @param steps the number of its steps
-     * @param sometimes the {@code sometimes} assertions of its nodes
-     * @param observations its findings, its checks, and the faults that took effect
-     * @param transcript its events, if they were asked for
-     * @param thrown the first exception of a node, or the invariant that broke
-     * @param reached its features, if they were asked for
-     */
-    public record Outcome(
-            RunResult<?, ?> run,
-            Results results,
-            Script script,
-            long nanos,
-            long steps,
-            Sometimes sometimes,
-            Observations observations,
-            Optional<Transcript> transcript,
-            Optional<Throwable> thrown,
-            List<Coverage.Reached> reached)
-            implements Trial {
+    /** A finished run, its verdict, and the script that repeats it. */
+    public record Outcome(Simulator.Simulated<?, ?> simulated, Results results, Script script)
+            implements ScriptedTrial<Script> {
+        /** Returns everything that the run recorded. */
+        public RunResult<?, ?> run() {
+            return simulated.result();
+        }
+
         @Override
         public boolean hasFailed() {
             return results.validity() == Validity.INVALID;
+        }
+
+        @Override
+        public Optional<Transcript> transcript() {
+            return simulated.transcript();
+        }
+
+        @Override
+        public List<Coverage.Reached> reached() {
+            return simulated.reached();
+        }
+
+        @Override
+        public long steps() {
+            return simulated.steps();
+        }
+
+        @Override
+        public List<Long> strikeNanos() {
+            var kinds = script.faults().stream().map(ScheduledFault::fault).toList();
+            return run().events().stream()
+                    .filter(event -> event.isNemesis() && event.startsFault() && kinds.contains(event.fault()))
+                    .map(HistoryEvent::atNanos)
+                    .toList();
+        }
+
+        @Override
+        public Optional<String> signature() {
+            return FailureSignature.of(results).map(FailureSignature::text);
+        }
+
+        @Override
+        public String verdict() {
+            return results.sentences().getFirst();
+        }
+
+        @Override
+        public List<Blame> blamed() {
+            return Story.blames(run(), results);
+        }
+
+        @Override
+        public List<UnaryOperator<Script>> guesses() {
+            return script.prefixes();
         }
     }
 
@@ -100,37 +130,28 @@ public record ScriptRunner(
         return subject.check(subject.simulate(script, observer, false, false, Optional.empty(), Long.MAX_VALUE));
     }
 
-    /** Runs a script, and returns an empty result if it does not end in fewer than {@code stepsMax} steps. */
-    Optional<Outcome> runWithin(Script script, long stepsMax) {
-        var subject = following(script);
-        var run = subject.simulate(Optional.of(script), new RunObserver() {}, false, false, Optional.empty(), stepsMax);
-        return run.steps() < stepsMax ? Optional.of(subject.check(run)) : Optional.empty();
+    /** Returns a run of this runner in the form that can be shrunk and explained. */
+    public FailedRun<Script, Outcome> failed(Optional<Script> followed, Outcome outcome) {
+        return new FailedRun<>(this::repeat, followed, outcome);
     }
 
-    /** Repeats a failed run for its report. */
-    Outcome rerun(Optional<Script> script, Rerun rerun) {
+    private Outcome repeat(Optional<Script> script, Optional<Rerun> rerun, long stepsMax) {
         var subject = script.map(this::following).orElse(this);
-        var recording = rerun.recorder().map(RecordingObserver::new);
+        var recording = rerun.flatMap(Rerun::recorder).map(RecordingObserver::new);
         var observer = recording.isPresent() ? recording.get() : new RunObserver() {};
-        var outcome =
-                subject.check(subject.simulate(script, observer, false, false, Optional.of(rerun), Long.MAX_VALUE));
+        var outcome = subject.check(subject.simulate(script, observer, false, false, rerun, stepsMax));
         recording.ifPresent(it -> it.ended(outcome.run()));
         return outcome;
     }
 
-    /** Runs the seed, with a transcript for comparison with another run if {@code transcribes} is true. */
-    public Outcome runSeed(boolean transcribes, RunObserver observer) {
-        return runSeed(transcribes, false, observer);
-    }
-
-    /** Runs the seed, and also finds its features for a search if {@code learns} is true. */
+    /** Runs the seed, and keeps a transcript for comparison or its features for a search if asked to. */
     public Outcome runSeed(boolean transcribes, boolean learns, RunObserver observer) {
         return check(simulate(Optional.empty(), observer, transcribes, learns, Optional.empty(), Long.MAX_VALUE));
     }
 
     /** Runs the seed with a transcript. */
     public Outcome transcribe() {
-        return runSeed(true, new RunObserver() {});
+        return runSeed(true, false, new RunObserver() {});
     }
 
     private Simulator.Simulated<?, ?> simulate(
@@ -153,17 +174,7 @@ public record ScriptRunner(
     }
 
     private Outcome check(Simulator.Simulated<?, ?> run) {
-        return new Outcome(
-                run.result(),
-                Results.ofSweep(run.result(), availability),
-                Script.of(plan, run.schedule()),
-                run.nanos(),
-                run.steps(),
-                run.sometimes(),
-                run.observations(),
-                run.transcript(),
-                run.thrown(),
-                run.reached());
+        return new Outcome(run, Results.ofSweep(run.result(), availability), Script.of(plan, run.schedule()));
     }
 
     /** Returns this runner with the nodes, workers and duration of a script. */

@@ -23,13 +23,13 @@ public final class SweepTotals {
     /** Adds a seed. */
     public void add(Sweep.Seed<ScriptRunner.Outcome> seed) {
         var outcome = seed.trial();
-        var one = SweepSummary.of(seed.number(), outcome.run(), outcome.results(), outcome.sometimes());
+        var one = SweepSummary.of(seed.number(), outcome.run(), outcome.results(), outcome.simulated().sometimes());
         if (seed.isRepeated()) {
             one.addRepetition(seed.number(), seed.difference());
         }
         summary.add(one);
-        summary.observations().addAll(outcome.observations());
-        simulatedSeconds += outcome.nanos() / NANOS_PER_SECOND;
+        summary.observations().addAll(outcome.simulated().observations());
+        simulatedSeconds += outcome.simulated().nanos() / NANOS_PER_SECOND;
         seeds++;
     }
 

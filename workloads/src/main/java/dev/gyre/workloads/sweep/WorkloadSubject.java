@@ -1,5 +1,6 @@
 package dev.gyre.workloads.sweep;
 
+import dev.gyre.workloads.result.Story;
 import dev.gyre.core.checker.Validity;
 import dev.gyre.core.explain.ConsoleReport;
 import dev.gyre.core.explain.Reporting;
@@ -11,10 +12,8 @@ import dev.gyre.core.search.Sweep;
 import dev.gyre.core.simulation.SimulationFailure;
 import dev.gyre.workloads.engine.RunObserver;
 import dev.gyre.workloads.result.SweepSummary;
-import dev.gyre.workloads.shrink.FailedRun;
 import dev.gyre.workloads.shrink.ScriptRunner;
 import dev.gyre.workloads.shrink.ScriptRunner.Outcome;
-import dev.gyre.workloads.shrink.Shrunk;
 import dev.gyre.workloads.simulate.Program;
 import dev.gyre.workloads.text.Phrases;
 import java.io.FileDescriptor;
@@ -94,20 +93,19 @@ public final class WorkloadSubject implements Subject<Outcome> {
             throw new IllegalArgumentException(problem);
         });
         long seed = failed.number();
-        var runner = runner(seed);
+        var whole = runner(seed).failed(Optional.empty(), failed.trial());
         var command = replayCommand.map(it -> it.apply(seed));
-        var shrunk = budget.flatMap(it -> Shrunk.of(runner, failed.trial(), Optional.empty(), it));
-        var outcome = shrunk.map(Shrunk::after).orElse(failed.trial());
+        var shrunk = budget.flatMap(it -> whole.shrink(Optional.empty(), it));
+        var outcome = shrunk.orElse(whole).trial();
         var sentences = new ArrayList<>(
                 shrunk.isPresent()
-                        ? FailedRun.briefly(outcome.run(), outcome.results())
+                        ? Story.briefly(outcome.run(), outcome.results())
                         : outcome.results().sentences());
-        sentences.addAll(PassReport.section(outcome.observations().findingLines(false)));
+        sentences.addAll(PassReport.section(outcome.simulated().observations().findingLines(false)));
         var verdict = String.join("\n", sentences);
         var lines = new ArrayList<>(List.of("seed " + seed + " fails", verdict, ""));
-        shrunk.ifPresent(it -> lines.add(it.heading() + ":"));
-        var explanation = reporting.explain(shrunk.map(Shrunk::smallest)
-                .orElseGet(() -> new FailedRun(runner, Optional.empty(), outcome.run(), outcome.results())));
+        shrunk.ifPresent(it -> lines.add(outcome.script().describeShrinking(failed.trial().script()) + ":"));
+        var explanation = reporting.explain(shrunk.orElse(whole));
         if (explanation.isPresent()) {
             lines.addAll(ConsoleReport.lines(explanation.get()));
             lines.add("");
@@ -117,7 +115,7 @@ public final class WorkloadSubject implements Subject<Outcome> {
         }
         command.ifPresent(it -> lines.add("Replay: " + it));
         var failure = new SimulationFailure(seed, String.join("\n", lines));
-        outcome.thrown().ifPresent(failure::initCause);
+        outcome.simulated().thrown().ifPresent(failure::initCause);
         return failure;
     }
 

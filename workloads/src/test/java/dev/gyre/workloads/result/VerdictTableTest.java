@@ -16,7 +16,6 @@ import dev.gyre.core.history.Operation;
 import dev.gyre.workloads.engine.NetworkCounts;
 import dev.gyre.workloads.engine.Problems;
 import dev.gyre.workloads.engine.RunResult;
-import dev.gyre.workloads.shrink.FailedRun;
 import dev.gyre.workloads.spec.Topology;
 import dev.gyre.workloads.spec.WorkloadSpec;
 import dev.gyre.workloads.spec.Workloads;
@@ -52,7 +51,7 @@ class VerdictTableTest {
 
     @Test
     void acknowledgedWriteThatWasLostIsBlamed() {
-        assertThat(FailedRun.blamed(run, results)).anyMatch(blame -> blame.invokedNanos() == 10 * MILLISECOND);
+        assertThat(Story.blames(run, results)).anyMatch(blame -> blame.invokedNanos() == 10 * MILLISECOND);
     }
 
     @Test
