@@ -1,5 +1,6 @@
 package dev.gyre.core.search;
 
+import java.util.function.Consumer;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.audit.FindingRules;
 import dev.gyre.core.host.Application;
@@ -17,6 +18,7 @@ import java.util.function.LongFunction;
  * @param application the application of which the nodes are one role, if there is one
  * @param findingRules the findings that the test allows or forbids
  * @param report publishes the result of a sweep that has passed
+ * @param onSummary receives the totals when all seeds have passed
  * @param beforeEachRun must be called with the seed before the nodes of each run start
  * @param replayCommand returns the command that replays a seed
  */
@@ -33,6 +35,7 @@ public record ClusterSpec<M, S>(
         int stepBudget,
         FindingRules findingRules,
         PassReport report,
+        Consumer<SweepTotals> onSummary,
         LongConsumer beforeEachRun,
         Optional<LongFunction<String>> replayCommand) {
     /** The lengths of the phases of a run, and whether a minority stays faulty while recovery is checked. */

@@ -265,7 +265,7 @@ final class Operator {
             timeline.audit().faultEnded(goal);
             changes.accept(
                     isCommitted.getAsBoolean()
-                            ? new Nemesis.Step(kind, false, "committed")
+                            ? new Nemesis.Step(kind, false, Operators.COMMITTED)
                             : new Nemesis.Step(kind, false, "refused", Optional.ofNullable(refusals.peek())));
         });
     }

@@ -30,6 +30,9 @@ public final class Operators {
     /** The name in histories of the addition that follows it. */
     public static final String ADD_MEMBER = "add-member";
 
+    /** The description of the end of such a change if it has taken effect. */
+    static final String COMMITTED = "committed";
+
     /** One exclusion in this many follows the last at once, so that a removal overlaps an addition. */
     private static final int EXCLUSIONS_PER_OVERLAP = 4;
 

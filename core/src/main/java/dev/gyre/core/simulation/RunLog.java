@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.search.SweepTotals;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.explain.Rerun;
 import dev.gyre.core.harness.Lineage;
@@ -12,13 +13,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that is recorded about one run. Every run has a trace and a summary. A transcript or a replay costs time and
+ * Everything that is recorded about one run. Every run has a trace and totals. A transcript or a replay costs time and
  * memory, so a run has one only if it is compared with another or shown to the user. Not thread-safe.
  */
 final class RunLog implements SimulatedNetwork.Observer {
     private final Timeline timeline = new Timeline();
     private final Trace trace = new Trace(timeline, false);
-    private final SweepSummary summary = SweepSummary.ofRun();
+    private final SweepTotals totals = new SweepTotals();
     private final List<Note> operations = new ArrayList<>();
     private final LogTail output = new LogTail();
     private @Nullable Transcript transcript;
@@ -131,7 +132,7 @@ final class RunLog implements SimulatedNetwork.Observer {
         event("fault", text);
         PlannedFaults.nameOf(fault)
                 .filter(name -> !name.equals(Faults.FAULT_POINTS)) // these count when they fire
-                .ifPresent(summary::injected);
+                .ifPresent(name -> totals.injected(name, 1));
         timeline.recorder().ifPresent(recorder -> PlannedFaults.record(fault, recorder));
     }
 
@@ -207,8 +208,8 @@ final class RunLog implements SimulatedNetwork.Observer {
         return trace;
     }
 
-    SweepSummary summary() {
-        return summary;
+    SweepTotals totals() {
+        return totals;
     }
 
     /** Returns what the operator has done, and the circumstances that the fault plan does not show. */

@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.search.SweepTotals;
 import dev.gyre.core.search.FailedRun;
 import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.audit.Observations;
@@ -22,15 +23,14 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
 
     private final Simulation<M, ?> simulation;
     private final Scenario<M> scenario;
-    private final SweepSummary summary;
+    private final SweepTotals totals = new SweepTotals();
 
     ScenarioRunner(Simulation<M, ?> simulation, Scenario<M> scenario) {
         this.simulation = simulation;
         this.scenario = scenario;
         var faults = simulation.faults();
         var further = faults.further(simulation.furtherFaults());
-        this.summary = SweepSummary.empty(
-                Stream.concat(faults.allowed().stream(), further.stream()).toList());
+        Stream.concat(faults.allowed().stream(), further.stream()).forEach(fault -> totals.injected(fault, 0));
     }
 
     @Override
@@ -87,19 +87,22 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
 
     @Override
     public void count(Sweep.Seed<Attempt> passed) {
-        summary.add(passed.trial().log().summary());
-        summary.observations().addAll(passed.trial().observations());
-        if (passed.isRepeated()) {
-            summary.repeatedOne();
-        }
+        totals.add(passed, passed.trial().log().totals(), passed.trial().observations());
     }
 
     @Override
     public void conclude(boolean hasSeveralSeeds) {
-        if (hasSeveralSeeds && summary.sometimes().unmet().isEmpty()) { // the test's own assertion says more
-            summary.reportIfNeverServed();
+        var observations = totals.observations();
+        var unmet = totals.sometimes().unmet();
+        // Without a served request, checks of safety pass whatever the nodes do. An unmet assertion of the test says more.
+        if (hasSeveralSeeds && unmet.isEmpty() && !totals.operations().isEmpty() && !totals.hasServed()) {
+            observations.add(
+                    SimulationProblem.NEVER_SERVED.problem("no request was served in " + Wording.count(totals.seeds(), "seed")
+                            + ", so the test has checked nothing. Look at the errors that the clients get"),
+                    "",
+                    true);
         }
-        var observations = summary.observations();
+        var summary = new SweepSummary(totals);
         var objections = new ArrayList<>(hasSeveralSeeds ? idleFaults(observations) : List.of());
         objections.addAll(observations.objections(simulation.findingRules()));
         simulation.publish(summary);
@@ -110,7 +113,6 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
             PassReport.warn(observations.findingLines(false));
             return;
         }
-        var unmet = summary.sometimes().unmet();
         if (!unmet.isEmpty()) {
             throw FailureReport.unmet(unmet, summary);
         }
@@ -124,7 +126,7 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
     private List<String> idleFaults(Observations observations) {
         var reasons = new ArrayList<String>();
         for (var fault : simulation.faults().named()) {
-            boolean lacksTarget = summary.injectionsOf(fault) == 0 && Faults.needsTarget(fault);
+            boolean lacksTarget = totals.injectionsOf(fault) == 0 && Faults.needsTarget(fault);
             observations
                     .reportIfIdle(fault, Faults.resourceOf(fault))
                     .filter(reason -> lacksTarget || !simulation.roles().isEmpty())

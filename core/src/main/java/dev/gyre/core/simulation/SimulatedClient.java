@@ -59,7 +59,7 @@ public final class SimulatedClient<M> implements SimulatedNetwork.Endpoint {
         var type = types.of(request).name();
         var promise = new Promise<M>();
         promise.whenDone(outcome -> {
-            log.summary().answered(type, outcome);
+            log.totals().answered(type, outcome);
         });
         var item = pending.schedule(timeout.toNanos(), () -> "the call " + type + " from " + id + " to " + node, () -> {
             calls.remove(msgId);

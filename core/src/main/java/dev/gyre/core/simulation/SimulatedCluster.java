@@ -71,7 +71,7 @@ final class SimulatedCluster implements FaultTarget {
         this.activity = new ClusterActivity(timeline, targets, id -> node(id).leadsSince());
         this.network = new SimulatedNetwork(timeline, world.latency(), streams.dice("network"), new Messages());
         this.nemesis = new Nemesis(this, world.intervalNanos(), this::struck);
-        this.operators = new Operators(this, log::operated, change -> {});
+        this.operators = new Operators(this, log::operated, this::changed);
         this.scripted = new ScriptedFaults(this, machines, log, streams, this::known);
         this.invariants = new InvariantChecker(
                 timeline,
@@ -391,8 +391,13 @@ final class SimulatedCluster implements FaultTarget {
         log.struck(step);
         // Fault points count when they fire.
         if (step.begins() && !step.isSkipped() && !step.fault().equals(Faults.FAULT_POINTS)) {
-            log.summary().injected(step.fault());
+            log.totals().injected(step.fault(), 1);
         }
+    }
+
+    private void changed(Nemesis.Step step) {
+        log.totals().injected(step.fault(), step.begins() ? 1 : 0);
+        log.totals().committed(step.fault(), step.description().equals(Operators.COMMITTED) && !step.begins() ? 1 : 0);
     }
 
     /** Returns the faults that a plan or the scenario names one by one. */
@@ -494,13 +499,13 @@ final class SimulatedCluster implements FaultTarget {
 
         @Override
         public void sometimes(String name, boolean condition) {
-            log.summary().sometimes().record(name, condition);
+            log.totals().sometimes().record(name, condition);
         }
 
         @Override
         public void faultPoint(String node, String name) {
             log.faultPoint(node, name);
-            log.summary().injected(Faults.FAULT_POINTS);
+            log.totals().injected(Faults.FAULT_POINTS, 1);
         }
 
         @Override

@@ -948,8 +948,8 @@ public final class Simulation<M, S> {
                 "describe the roles with an Application alone, or write a scenario");
         refuseForWorkload(!linkLatencies.isEmpty(), "the latency of a link", "write a scenario");
         refuseForWorkload(
-                !takesEarlySnapshots || !checksReplicas || !encodesMessages || !summaryListeners.isEmpty(),
-                "earlySnapshots, compareReplicas, encodeMessages or onSummary",
+                !takesEarlySnapshots || !checksReplicas || !encodesMessages,
+                "earlySnapshots, compareReplicas or encodeMessages",
                 "write a scenario");
         var phases = new ClusterSpec.Phases(chaos, settle, recoveryLimit, healsMajorityFirst);
         var cluster = new ClusterSpec<>(
@@ -965,6 +965,7 @@ public final class Simulation<M, S> {
                 stepBudget,
                 findingRules,
                 passReport,
+                totals -> publish(new SweepSummary(totals)),
                 runListener,
                 replayCommand);
         sweep(seeds, workload.on(cluster), true);

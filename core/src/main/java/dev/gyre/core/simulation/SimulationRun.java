@@ -370,7 +370,7 @@ public final class SimulationRun<M> {
      * @param name a constant that identifies the assertion in reports
      */
     public void sometimes(String name, boolean condition) {
-        log.summary().sometimes().record(name, condition);
+        log.totals().sometimes().record(name, condition);
     }
 
     /**
@@ -462,7 +462,9 @@ public final class SimulationRun<M> {
             completeAwaited();
             runChecks();
         }
-        log.summary().administered(administered().size());
+        if (world.script().isAdministered()) {
+            log.totals().injected("administration", administered().size());
+        }
     }
 
     private void settle(Duration settle) {

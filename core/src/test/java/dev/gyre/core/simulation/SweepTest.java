@@ -104,17 +104,21 @@ class SweepTest {
             run.client().call("n2", new Msg.Put(), SECOND);
         });
 
-        assertThat(summaries.getFirst().toString()).contains("services: never");
+        assertThat(summaries.getFirst().toString()).containsPattern("services +0 +0  never injected");
         var summary = summaries.getLast();
         assertThat(summary.injectionsOf("kill")).isEqualTo(8);
         assertThat(summary.served("get")).isEqualTo(4);
         assertThat(summary.seedsWith("n2 is asked")).isEqualTo(4);
         assertThat(summary).hasToString("""
                 4 seeds ran, 1 of them twice to check determinism
-                  requests   get: 4 ok, 0 failed, 4 unknown
-                             put: 0 ok, 4 failed, 0 unknown (never served)
-                  faults     kill: 8 times in 4 seeds
-                  sometimes  "n2 is asked" held in 4 seeds""");
+                  operation             made         ok     failed    unknown
+                  get                      8          4          0          4
+                  put                      4          0          4          0  never served
+
+                  fault             injected   in seeds
+                  kill                     8          4
+
+                  sometimes "n2 is asked" held in 4 seeds""");
     }
 
     @Test

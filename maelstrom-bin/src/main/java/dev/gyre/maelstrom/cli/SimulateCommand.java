@@ -13,12 +13,11 @@ import dev.gyre.maelstrom.report.RunReport;
 import dev.gyre.maelstrom.store.RunArguments;
 import dev.gyre.maelstrom.store.StoreFolder;
 import dev.gyre.workloads.engine.RunObserver;
-import dev.gyre.workloads.result.SweepSummary;
+import dev.gyre.workloads.result.SweepVerdict;
 import dev.gyre.workloads.result.Story;
 import dev.gyre.workloads.shrink.Script;
 import dev.gyre.workloads.shrink.ScriptFile;
 import dev.gyre.workloads.shrink.ScriptRunner;
-import dev.gyre.workloads.sweep.SweepTotals;
 import dev.gyre.workloads.text.Phrases;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,7 +49,7 @@ import picocli.CommandLine.Spec;
             "",
             "The first failing seed is run again to store its results, history, messages and charts"
                     + " in store/latest, where maelstrom replay finds them. The run is then shrunk, as by"
-                    + " maelstrom shrink. Exit codes are the same as for maelstrom test.",
+                    + " maelstrom shrink. A sweep that passes stores nothing, except with --seeds 1. Exit codes are the same as for maelstrom test.",
             "",
             "Example: maelstrom simulate -w broadcast --bin broadcast --node-count 5 --nemesis partition --latency 50"
                     + " --seeds 200"
@@ -167,17 +166,17 @@ final class SimulateCommand extends Subcommand {
             sweep.learn();
         }
         sweep.reportProgress(console.progressEveryNanos(), console::progress);
-        var totals = new SweepTotals(findingRules());
-        var invalid = sweep.runInParallel(cores, totals::add);
+        var summary = new SweepVerdict(findingRules());
+        var invalid = sweep.runInParallel(cores, seed -> summary.add(seed, seed.trial().simulated(), seed.trial().results()));
         invalid.flatMap(seed -> seed.trial().run().wrongCall()).ifPresent(problem -> {
             throw new UsageError(problem);
         });
         invalid.map(seed -> seed.trial().simulated().observations().findingLines(false))
-                .orElseGet(totals.summary()::findingLines)
+                .orElseGet(summary::findingLines)
                 .forEach(finding -> console.note("Warning: " + finding));
         return invalid.isPresent()
                 ? console.withProgress(() -> failed(nodes, invalid.get(), sweep.passed()))
-                : sumUp(nodes, sweep, totals, first);
+                : sumUp(nodes, sweep, summary, first);
     }
 
     /**
@@ -251,10 +250,9 @@ final class SimulateCommand extends Subcommand {
     }
 
     /** Reports a sweep in which no single seed was invalid. */
-    private Score sumUp(ProgramToSimulate nodes, Sweep<?> sweep, SweepTotals totals, long first)
+    private Score sumUp(ProgramToSimulate nodes, Sweep<?> sweep, SweepVerdict summary, long first)
             throws IOException, InterruptedException {
         long wallNanos = sweep.elapsedNanos();
-        var summary = totals.summary();
         if (usesSecondJvm()) {
             summary.addSecondJvm(differenceInSecondJvm(nodes, first, Math.min(sweep.passed(), SecondJvm.SEEDS)));
         }
@@ -262,7 +260,7 @@ final class SimulateCommand extends Subcommand {
             summary.sentences().forEach(console::print);
             console.print("");
         }
-        console.print(totals.speed(wallNanos, cores));
+        console.print(summary.speed(wallNanos, cores));
         console.print("");
         summary.lines().forEach(console::print);
         var example = summary.failingSeed();
@@ -275,6 +273,9 @@ final class SimulateCommand extends Subcommand {
             console.print("See " + report.folder().resolve(RunReport.INDEX));
             printReplay("Run it again:", report.folder());
             console.print("");
+        } else if (sweeping.length().maxSeeds() == 1) { // whoever asks for a single seed wants to look at it
+            var report = record(settings(nodes, first), nodes, Optional.empty());
+            console.print("See " + report.folder().resolve(RunReport.INDEX));
         }
         return new Score(summary.validity(), summary::worst);
     }
@@ -305,7 +306,7 @@ final class SimulateCommand extends Subcommand {
                 + report.folder().resolve(RunReport.INDEX));
         console.print(settings.describeWorld());
         if (!isSame) {
-            console.print(SweepSummary.notDeterministic(seed.number()));
+            console.print(SweepVerdict.notDeterministic(seed.number()));
             var subject = subject(settings, nodes);
             Sweep.difference(subject.transcribe(), subject.transcribe())
                     .ifPresent(text -> console.print("The first difference: " + text));

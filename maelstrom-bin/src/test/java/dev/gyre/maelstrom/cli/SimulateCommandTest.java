@@ -35,6 +35,17 @@ class SimulateCommandTest extends CommandLineTest {
                 .containsPattern("\n  partition +\\d+ +3  without effect: the nodes sent each other no message\n")
                 .contains("sometimes \"is busy\" held in 3 seeds")
                 .contains("1 seed ran twice, with the same messages");
+        assertThat(store().resolve("latest")).doesNotExist();
+    }
+
+    @Test
+    @EveryCommit
+    void singleSeedIsStoredAlthoughItPasses() {
+        assertThat(command("simulate -w echo --bin echo --time-limit 2 --seeds 1 --seed 7")).as(out()).isZero();
+
+        assertThat(result("/valid?")).isEqualTo("true");
+        assertThat(out()).contains("index.html");
+        assertThat(command("replay " + store().resolve("latest"))).as(out()).isZero();
     }
 
     @Test

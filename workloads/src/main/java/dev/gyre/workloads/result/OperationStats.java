@@ -24,10 +24,6 @@ record OperationStats(Tally all, SequencedMap<String, Tally> byFunction) {
             return new Tally(operations.size(), (int) ok, (int) unknown);
         }
 
-        Tally plus(Tally other) {
-            return new Tally(count + other.count, ok + other.ok, unknown + other.unknown);
-        }
-
         int failed() {
             return count - ok - unknown;
         }

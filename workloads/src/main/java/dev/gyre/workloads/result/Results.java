@@ -42,7 +42,7 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
 
     /**
      * Checks one run of a sweep over seeds. With some seeds, faults leave no node able to serve, so a function that
-     * never succeeded is reported but does not affect the verdict. {@link SweepSummary} checks that over all seeds.
+     * never succeeded is reported but does not affect the verdict. {@link SweepVerdict} checks that over all seeds.
      */
     public static <I, O> Results ofSweep(RunResult<I, O> run, Optional<Availability> required) {
         return of(run, required, false);

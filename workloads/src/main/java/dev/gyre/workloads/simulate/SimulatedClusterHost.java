@@ -7,7 +7,7 @@ import dev.gyre.core.simulation.Invariants;
 import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.ReplicaComparison;
 import dev.gyre.core.simulation.SimulatedNode;
-import dev.gyre.core.simulation.Sometimes;
+import dev.gyre.core.search.SweepTotals;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.workloads.engine.ClusterHost;
 import dev.gyre.workloads.engine.Layout;
@@ -36,7 +36,7 @@ final class SimulatedClusterHost implements ClusterHost {
     private final Supplier<ReplicaComparison> comparisons;
     private final Map<String, ReplicaComparison> replicasByRole = new TreeMap<>();
     private final BiFunction<String, SimulatedNode<?, ?>, Optional<BrokenInvariant>> invariants;
-    private final Sometimes sometimes = new Sometimes();
+    private final SweepTotals totals = new SweepTotals();
     private Consumer<NodeEvent> events = event -> {};
     private Consumer<RunFailure> failures = failure -> {};
     private Consumer<SimulatedNode<?, ?>> steps = node -> {};
@@ -53,9 +53,9 @@ final class SimulatedClusterHost implements ClusterHost {
         this.invariants = Invariants.checker(timeline, program.invariants());
     }
 
-    /** Returns the {@code sometimes} assertions that the nodes have made. */
-    Sometimes sometimes() {
-        return sometimes;
+    /** Returns the totals of the run, which have the {@code sometimes} assertions of the nodes. */
+    SweepTotals totals() {
+        return totals;
     }
 
     /** Returns the first exception of a node, or the invariant that broke. */
@@ -135,13 +135,13 @@ final class SimulatedClusterHost implements ClusterHost {
 
         @Override
         public void sometimes(String name, boolean condition) {
-            sometimes.record(name, condition);
+            totals.sometimes().record(name, condition);
         }
 
         @Override
         public void faultPoint(String node, String name) {
             firedFaultPoints++;
-            sometimes.record("the fault point " + name + " fires", true);
+            totals.sometimes().record("the fault point " + name + " fires", true);
         }
 
         @Override

@@ -8,7 +8,7 @@ import dev.gyre.core.simulation.ExitGuard;
 import dev.gyre.core.simulation.NodeOutput;
 import dev.gyre.core.simulation.ReplicaComparison;
 import dev.gyre.core.simulation.SimulatedNetwork;
-import dev.gyre.core.simulation.Sometimes;
+import dev.gyre.core.search.SweepTotals;
 import dev.gyre.core.simulation.StepBudget;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.core.simulation.Transcript;
@@ -39,7 +39,7 @@ public final class Simulator {
      * @param steps the number of its steps, which is a measure of its cost
      * @param traceHash a hash of all its events, which depends only on the seed
      * @param schedule the faults and requests that occurred
-     * @param sometimes the {@code sometimes} assertions of its nodes
+     * @param totals has the {@code sometimes} assertions of its nodes
      * @param observations its findings, its checks, and the faults that took effect
      * @param transcript its messages with their payloads, if they were asked for
      * @param thrown the first exception of a node, or the invariant that broke
@@ -51,7 +51,7 @@ public final class Simulator {
             long steps,
             long traceHash,
             FaultAndRequestSchedule schedule,
-            Sometimes sometimes,
+            SweepTotals totals,
             Observations observations,
             Optional<Transcript> transcript,
             Optional<Throwable> thrown,
@@ -140,7 +140,7 @@ public final class Simulator {
                 steps.get(),
                 run.traceHash(),
                 run.schedule(),
-                host.sometimes(),
+                host.totals(),
                 timeline.audit().finish(plan.random().seed()),
                 transcript,
                 host.thrown(),

@@ -1,5 +1,7 @@
 package dev.gyre.workloads.sweep;
 
+import java.util.function.Consumer;
+import dev.gyre.core.search.SweepTotals;
 import dev.gyre.workloads.result.Story;
 import dev.gyre.core.checker.Validity;
 import dev.gyre.core.explain.ConsoleReport;
@@ -11,7 +13,7 @@ import dev.gyre.core.search.Subject;
 import dev.gyre.core.search.Sweep;
 import dev.gyre.core.simulation.SimulationFailure;
 import dev.gyre.workloads.engine.RunObserver;
-import dev.gyre.workloads.result.SweepSummary;
+import dev.gyre.workloads.result.SweepVerdict;
 import dev.gyre.workloads.shrink.ScriptRunner;
 import dev.gyre.workloads.shrink.ScriptRunner.Outcome;
 import dev.gyre.workloads.simulate.Program;
@@ -29,7 +31,8 @@ public final class WorkloadSubject implements Subject<Outcome> {
     private final TestSpec spec;
     private final Program<?, ?> program;
     private final Optional<LongFunction<String>> replayCommand;
-    private final SweepTotals totals;
+    private final SweepVerdict summary;
+    private final Consumer<SweepTotals> onSummary;
     private final PassReport report;
 
     /** Creates the subject of one sweep. */
@@ -43,7 +46,8 @@ public final class WorkloadSubject implements Subject<Outcome> {
                 cluster.stepBudget(),
                 cluster.findingRules(),
                 cluster.beforeEachRun());
-        this.totals = new SweepTotals(cluster.findingRules());
+        this.summary = new SweepVerdict(cluster.findingRules());
+        this.onSummary = cluster.onSummary();
         this.report = cluster.report();
         this.replayCommand = cluster.replayCommand();
     }
@@ -84,7 +88,7 @@ public final class WorkloadSubject implements Subject<Outcome> {
 
     @Override
     public void count(Sweep.Seed<Outcome> passed) {
-        totals.add(passed);
+        summary.add(passed, passed.trial().simulated(), passed.trial().results());
     }
 
     @Override
@@ -111,7 +115,7 @@ public final class WorkloadSubject implements Subject<Outcome> {
             lines.add("");
             lines.add(reporting.writePage(explanation.get(), seed, verdict, command, budget));
         } else {
-            lines.add(SweepSummary.notDeterministic(seed));
+            lines.add(SweepVerdict.notDeterministic(seed));
         }
         command.ifPresent(it -> lines.add("Replay: " + it));
         var failure = new SimulationFailure(seed, String.join("\n", lines));
@@ -121,7 +125,7 @@ public final class WorkloadSubject implements Subject<Outcome> {
 
     @Override
     public void conclude(boolean hasSeveralSeeds) {
-        var summary = totals.summary();
+        onSummary.accept(summary.totals());
         var table = String.join("\n", summary.lines());
         if (hasSeveralSeeds && summary.validity() != Validity.VALID) {
             var sentences = new ArrayList<>(summary.sentences());

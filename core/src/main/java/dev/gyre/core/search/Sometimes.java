@@ -1,27 +1,20 @@
-package dev.gyre.core.simulation;
+package dev.gyre.core.search;
 
-import dev.gyre.core.Internal;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The results of {@linkplain SimulationRun#sometimes sometimes assertions}, each of which must hold in at least one run
- * of a sweep. This is a low-level class for custom test harnesses: keep one instance per run, and add them up in
- * another. It is not thread-safe.
- *
- * @hidden
+ * The results of {@code sometimes} assertions, each of which must hold in at least one run of a sweep. Not thread-safe.
  */
-@Internal
 public final class Sometimes {
     /** Names are constants in the code, so more than this means that a name contains data. */
     private static final int NAMES_MAX = 10_000;
 
     private final SortedMap<String, Integer> runsByName = new TreeMap<>();
 
-    /** Creates an instance without assertions. */
-    public Sometimes() {}
+    Sometimes() {}
 
     /**
      * Records one evaluation of an assertion in this run.
@@ -37,7 +30,7 @@ public final class Sometimes {
     }
 
     /** Adds the results of other runs. */
-    public void addAll(Sometimes other) {
+    void addAll(Sometimes other) {
         other.runsByName.forEach((name, runs) -> runsByName.merge(name, runs, Integer::sum));
     }
 
@@ -55,10 +48,10 @@ public final class Sometimes {
     }
 
     /** Returns a line for each assertion that says in how many runs it held. */
-    public List<String> lines() {
+    List<String> lines() {
         return runsByName.entrySet().stream()
                 .map(entry -> "\"" + entry.getKey() + "\" "
-                        + (entry.getValue() == 0 ? "never held" : "held in " + Wording.count(entry.getValue(), "seed")))
+                        + (entry.getValue() == 0 ? "never held" : "held in " + entry.getValue() + (entry.getValue() == 1 ? " seed" : " seeds")))
                 .toList();
     }
 }
