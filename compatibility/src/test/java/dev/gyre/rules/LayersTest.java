@@ -54,6 +54,8 @@ class LayersTest {
             "dev.gyre.core.simulation.HistoryViolation",
             "dev.gyre.core.simulation.PlannedFaults",
             "dev.gyre.core.simulation.Roles",
+            "dev.gyre.core.simulation.Layout",
+            "dev.gyre.core.simulation.SimulatedNodes",
             "dev.gyre.core.simulation.Operator",
             "dev.gyre.core.simulation.Operators",
             "dev.gyre.core.simulation.MemberSurvey",

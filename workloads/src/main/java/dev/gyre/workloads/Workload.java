@@ -130,7 +130,7 @@ public final class Workload extends SimulatedWorkload {
      */
     @Internal
     @Override
-    protected Subject<?> on(ClusterSpec<?, ?> cluster) {
+    protected Subject<?> on(ClusterSpec cluster) {
         cluster.faults().requireKnown(TestSpec.FURTHER_FAULTS);
         for (var fault : cluster.faults().named()) {
             if (Faults.scenarioNames().contains(fault)) {

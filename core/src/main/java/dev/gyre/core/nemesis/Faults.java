@@ -101,7 +101,18 @@ public final class Faults {
 
     /** The faults after which a node may have to restart. */
     private static final List<String> CRASHING = List.of(
-            KILL, "power", "leader", "ambush", "full-disk", "failed-sync", LOST_WRITES, KILL_PROCESS, RESTART, UPGRADE, KILL_WIPE, WIPE);
+            KILL,
+            "power",
+            "leader",
+            "ambush",
+            "full-disk",
+            "failed-sync",
+            LOST_WRITES,
+            KILL_PROCESS,
+            RESTART,
+            UPGRADE,
+            KILL_WIPE,
+            WIPE);
 
     private static final List<FaultType> ANYWHERE = List.of(
             new PartitionFault(),

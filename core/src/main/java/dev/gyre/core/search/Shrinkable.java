@@ -1,10 +1,10 @@
 package dev.gyre.core.search;
 
-import java.util.function.LongPredicate;
 import dev.gyre.core.nemesis.ScheduledFault;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 
 /**

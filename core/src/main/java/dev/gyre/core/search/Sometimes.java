@@ -51,7 +51,9 @@ public final class Sometimes {
     List<String> lines() {
         return runsByName.entrySet().stream()
                 .map(entry -> "\"" + entry.getKey() + "\" "
-                        + (entry.getValue() == 0 ? "never held" : "held in " + entry.getValue() + (entry.getValue() == 1 ? " seed" : " seeds")))
+                        + (entry.getValue() == 0
+                                ? "never held"
+                                : "held in " + entry.getValue() + (entry.getValue() == 1 ? " seed" : " seeds")))
                 .toList();
     }
 }

@@ -1,14 +1,14 @@
 package dev.gyre.core.simulation;
 
-import java.util.function.UnaryOperator;
-import dev.gyre.core.explain.Blame;
 import dev.gyre.core.audit.Observations;
 import dev.gyre.core.audit.UnexplainedFinding;
+import dev.gyre.core.explain.Blame;
 import dev.gyre.core.search.Coverage;
 import dev.gyre.core.search.ScriptedTrial;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -17,7 +17,8 @@ import java.util.stream.Stream;
  * @param command the command that replays the seed, if the test framework has supplied one
  * @param script the script that the run was given, which includes the parts that it never reached, or else the one that it has drawn
  */
-record Attempt(long seed, Optional<String> command, ScenarioScript script, long steps, RunLog log, Optional<Throwable> failure)
+record Attempt(
+        long seed, Optional<String> command, ScenarioScript script, long steps, RunLog log, Optional<Throwable> failure)
         implements ScriptedTrial<ScenarioScript> {
     Report reportOrThrow() {
         if (failure.isPresent()) {
@@ -43,7 +44,7 @@ record Attempt(long seed, Optional<String> command, ScenarioScript script, long 
 
     @Override
     public List<Coverage.Reached> reached() {
-        return log.coverage().map(Coverage::reached).orElse(List.of());
+        return log.reached();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.gyre.core.simulation;
 
-import dev.gyre.core.Internal;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Comparator;
@@ -8,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -81,18 +79,6 @@ public final class Invariants<T> {
                 .filter(it -> !type.isInterface() || Modifier.isStatic(it.getModifiers()))
                 .min(Comparator.comparingInt(Method::getParameterCount))
                 .map(Invariants::call);
-    }
-
-    /**
-     * Returns the function that checks a node after each of its steps in one run, against the given invariants and
-     * those that its service declares. It also takes the name of the node's role, which is empty without roles.
-     *
-     * @hidden
-     */
-    @Internal
-    public static BiFunction<String, SimulatedNode<?, ?>, Optional<BrokenInvariant>> checker(
-            Timeline timeline, List<Invariants<?>> given) {
-        return new InvariantChecker(timeline, given, true)::check;
     }
 
     private static Invariants<?> call(Method method) {

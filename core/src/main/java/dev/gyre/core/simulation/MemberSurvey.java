@@ -1,6 +1,5 @@
 package dev.gyre.core.simulation;
 
-import java.util.function.Predicate;
 import dev.gyre.core.Administration;
 import dev.gyre.core.Outcome;
 import java.util.Collection;
@@ -10,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The operator's knowledge of the cluster: who the voters are, and which of them have yet to catch up. It
@@ -79,7 +79,9 @@ final class MemberSurvey {
             return;
         }
         long asked = ++round;
-        machines.forEach(id -> access.administer(id, service -> service.members().whenDone(outcome -> {
+        machines.forEach(id -> access.administer(
+                id,
+                service -> service.members().whenDone(outcome -> {
                     if (outcome instanceof Outcome.Ok<Administration.Members>(var members) && asked > answeredRound) {
                         confirmed(asked, id, members);
                     }
@@ -97,7 +99,9 @@ final class MemberSurvey {
     }
 
     private boolean hasReached(String member, OptionalLong index) {
-        return machines.contains(member) && index.isPresent() && access.progress(member).orElse(-1) >= index.getAsLong();
+        return machines.contains(member)
+                && index.isPresent()
+                && access.progress(member).orElse(-1) >= index.getAsLong();
     }
 
     /** Describes the voters and their progress, for the message of a failure. */

@@ -1,18 +1,18 @@
 package dev.gyre.core.simulation;
 
-import java.util.Set;
-import dev.gyre.core.nemesis.Nemesis;
-import dev.gyre.core.nemesis.FaultTarget;
-import dev.gyre.core.audit.Resource;
 import dev.gyre.core.Administration;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.audit.Resource;
+import dev.gyre.core.nemesis.FaultTarget;
+import dev.gyre.core.nemesis.Nemesis;
 import dev.gyre.core.simulation.AdminFault.Shutdown;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -203,9 +203,11 @@ final class Operator {
         returning.stream()
                 .filter(node -> !isExcluded(node) && !survey.voters().contains(node))
                 .findFirst()
-                .ifPresentOrElse(this::readmit, () -> excluded.filter(
-                                node -> mayLeave(node) && survey.voters().size() >= EXCLUSION_VOTERS_MIN)
-                        .ifPresent(this::expel));
+                .ifPresentOrElse(
+                        this::readmit,
+                        () -> excluded.filter(node ->
+                                        mayLeave(node) && survey.voters().size() >= EXCLUSION_VOTERS_MIN)
+                                .ifPresent(this::expel));
     }
 
     private boolean isExcluded(String node) {
@@ -227,7 +229,9 @@ final class Operator {
         change(Operators.ADD_MEMBER, node, service -> {
             var answer = service.add(node);
             var next = excluded.filter(other -> !other.equals(node) && mayLeave(other));
-            if (next.isPresent() && survey.recovering().isEmpty() && survey.voters().size() > 1) {
+            if (next.isPresent()
+                    && survey.recovering().isEmpty()
+                    && survey.voters().size() > 1) {
                 changing = null;
                 returning.add(next.get());
                 var unused = service.remove(next.get()); // the survey reports the effect
@@ -395,7 +399,8 @@ final class Operator {
                         && !it.identity().arguments().contains(Administration.JOIN))
                 .ifPresent(it -> it.wipe(joining(node, survey.voters())));
         journal.accept("wipes " + node + " and restarts " + (machine.isPresent() ? describe(node) : "it"));
-        machine.filter(SimulatedNode::isSwitchedOff).ifPresentOrElse(SimulatedNode::switchOn, () -> target.restart(node));
+        machine.filter(SimulatedNode::isSwitchedOff)
+                .ifPresentOrElse(SimulatedNode::switchOn, () -> target.restart(node));
         survey.expectToCatchUp(List.of(node));
     }
 

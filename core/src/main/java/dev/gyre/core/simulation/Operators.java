@@ -74,7 +74,8 @@ public final class Operators {
      */
     public Operators(FaultTarget target, Consumer<String> journal, Consumer<Nemesis.Step> changes) {
         this.target = target;
-        this.journal = journal.andThen(action -> target.agenda().timeline().recorder().ifPresent(steps -> steps.note("the operator " + action)));
+        this.journal = journal.andThen(action ->
+                target.agenda().timeline().recorder().ifPresent(steps -> steps.note("the operator " + action)));
         this.changes = changes;
     }
 

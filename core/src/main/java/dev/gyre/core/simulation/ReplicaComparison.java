@@ -42,11 +42,6 @@ public final class ReplicaComparison {
         this(Optional.empty(), false);
     }
 
-    /** Creates a comparison that also records a digest of the states that it compares in {@code transcript}. */
-    public ReplicaComparison(Transcript transcript) {
-        this(Optional.of(transcript), false);
-    }
-
     /** @param transcribesEveryState whether to digest even the states that are too large to compare after each entry */
     ReplicaComparison(Optional<Transcript> transcript, boolean transcribesEveryState) {
         this.transcript = transcript;

@@ -1,6 +1,7 @@
 package dev.gyre.core.simulation;
 
 import dev.gyre.core.host.Application;
+import dev.gyre.core.host.ServiceRole;
 import dev.gyre.core.nemesis.Faults;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,9 +17,22 @@ import java.util.stream.Stream;
  */
 record Roles(Optional<SimulatedRole<?, ?>> own, List<SimulatedRole<?, ?>> others, Optional<Application> application) {
     /** The faults that a scenario can have besides those that {@link Faults} lists for every test. */
-    static final List<String> FURTHER_FAULTS = Stream.concat(Faults.scenarioNames().stream(), Operators.FAULTS.stream()).toList();
+    static final List<String> FURTHER_FAULTS = Stream.concat(Faults.scenarioNames().stream(), Operators.FAULTS.stream())
+            .toList();
 
     static final Roles NONE = new Roles(Optional.empty(), List.of(), Optional.empty());
+
+    /** Returns the roles of an application, of which one is replaced by {@code own}. */
+    static Roles of(Application application, ServiceRole<?, ?> own) {
+        var others = application.roles().stream()
+                .filter(role -> !role.name().equals(own.name()))
+                .<SimulatedRole<?, ?>>map(SimulatedRole::of)
+                .toList();
+        if (others.size() == application.roles().size()) {
+            throw new IllegalArgumentException(own.name() + " is none of the roles " + application.roles());
+        }
+        return new Roles(Optional.of(SimulatedRole.of(own)), others, Optional.of(application));
+    }
 
     Roles withOwn(Optional<SimulatedRole<?, ?>> role) {
         return new Roles(role, others, application);
@@ -28,7 +42,7 @@ record Roles(Optional<SimulatedRole<?, ?>> own, List<SimulatedRole<?, ?>> others
     Roles with(SimulatedRole<?, ?> role) {
         var names = others.stream().map(SimulatedRole::name).toList();
         int index = names.indexOf(role.name());
-        if (isOwn(role) || (index >= 0 && !isDescribed(role.name()))) {
+        if (isOwn(role) || (index >= 0 && described(role.name()).isEmpty())) {
             throw new IllegalArgumentException("the simulation already has a role named " + role.name()
                     + (isOwn(role) ? "; to replace its own role, call running" : ""));
         }
@@ -41,19 +55,21 @@ record Roles(Optional<SimulatedRole<?, ?>> own, List<SimulatedRole<?, ?>> others
         return new Roles(own, List.copyOf(more), application);
     }
 
-    private boolean isDescribed(String name) {
-        return application.stream()
-                .flatMap(it -> it.roles().stream())
-                .anyMatch(role -> role.name().equals(name));
+    private Optional<ServiceRole<?, ?>> described(String name) {
+        for (var role : application.map(Application::roles).orElse(List.of())) {
+            if (role.name().equals(name)) {
+                return Optional.of(role);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns whether one role may call another. That is limited only between the roles of the application. */
     boolean mayCall(String caller, String callee) {
-        return !isDescribed(caller)
-                || !isDescribed(callee)
-                || application.orElseThrow().roles().stream()
-                        .anyMatch(role ->
-                                role.name().equals(caller) && role.callees().contains(callee));
+        var from = described(caller);
+        return from.isEmpty()
+                || from.get().callees().contains(callee)
+                || described(callee).isEmpty();
     }
 
     Stream<SimulatedRole<?, ?>> all() {
@@ -95,7 +111,17 @@ record Roles(Optional<SimulatedRole<?, ?>> own, List<SimulatedRole<?, ?>> others
 
     /** Returns the role of a name, if there is one. */
     Optional<SimulatedRole<?, ?>> named(String name) {
-        return all().filter(role -> role.name().equals(name)).findFirst();
+        for (var role : others) { // this runs for each message between two roles
+            if (role.name().equals(name)) {
+                return Optional.of(role);
+            }
+        }
+        return own.filter(role -> role.name().equals(name));
+    }
+
+    /** Returns whether a role was given a node of another role as a peer. */
+    boolean listsPeer(String role, String node) {
+        return named(role).flatMap(SimulatedRole::givenPeers).orElse(List.of()).contains(node);
     }
 
     /** Returns the name of the simulation's own role, which is {@code n} for numbered nodes. */

@@ -1,22 +1,26 @@
 package dev.gyre.core.simulation;
 
-import dev.gyre.core.search.SweepTotals;
+import dev.gyre.core.Internal;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.explain.Rerun;
 import dev.gyre.core.harness.Lineage;
 import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.nemesis.Nemesis;
 import dev.gyre.core.search.Coverage;
+import dev.gyre.core.search.SweepTotals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that is recorded about one run. Every run has a trace and totals. A transcript or a replay costs time and
+ * Everything that is recorded about one run. Every run has totals, and that of a scenario has a trace. A transcript or a replay costs time and
  * memory, so a run has one only if it is compared with another or shown to the user. Not thread-safe.
+ *
+ * @hidden
  */
-final class RunLog implements SimulatedNetwork.Observer {
+@Internal
+public final class RunLog {
     private final Timeline timeline = new Timeline();
     private final Trace trace = new Trace(timeline, false);
     private final SweepTotals totals = new SweepTotals();
@@ -26,6 +30,7 @@ final class RunLog implements SimulatedNetwork.Observer {
     private final List<Long> strikeNanos = new ArrayList<>();
     private Optional<Rerun> rerun = Optional.empty();
     private boolean transcribesEveryState;
+    private boolean isTraced = true;
     private boolean capturesOutput;
     private Optional<Coverage> coverage = Optional.empty();
     private Optional<NodeFailure> nodeFailure = Optional.empty();
@@ -38,12 +43,13 @@ final class RunLog implements SimulatedNetwork.Observer {
 
     private RunLog() {}
 
-    static RunLog plain() {
+    /** Returns the log of an ordinary run. */
+    public static RunLog plain() {
         return new RunLog();
     }
 
     /** Returns a log that can be compared with that of another run. */
-    static RunLog transcribed() {
+    public static RunLog transcribed() {
         var log = new RunLog();
         log.transcript = new Transcript(log.timeline);
         return log;
@@ -56,24 +62,42 @@ final class RunLog implements SimulatedNetwork.Observer {
     }
 
     /** Returns a log for the repetition of a failed run. */
-    static RunLog of(Rerun rerun) {
+    public static RunLog of(Rerun rerun) {
         var log = new RunLog();
         log.rerun = Optional.of(rerun);
         return log;
     }
 
-    /** Starts the run, and returns a further observer for its network if it is recorded. */
-    Optional<SimulatedNetwork.Observer> start() {
-        return rerun.flatMap(timeline::host);
+    /** Makes this log note only messages, and only in its transcript, because the run has a trace of its own. */
+    public RunLog withoutTrace() {
+        isTraced = false;
+        return this;
+    }
+
+    /** Starts the run, and returns the observers that its network needs. Call it before the nodes are created. */
+    public List<SimulatedNetwork.Observer> start() {
+        var observers = new ArrayList<SimulatedNetwork.Observer>();
+        if (isTraced) {
+            observers.add(trace);
+        }
+        transcript().ifPresent(observers::add);
+        rerun.flatMap(timeline::host).ifPresent(observers::add);
+        coverage.ifPresent(observers::add);
+        return observers;
     }
 
     /** Makes this log find the features of its run, for a search. */
-    void cover(Lineage lineage, long endNanos) {
+    public void cover(Lineage lineage, long endNanos) {
         coverage = Optional.of(new Coverage(timeline, lineage, endNanos));
     }
 
-    Optional<Coverage> coverage() {
-        return coverage;
+    void stepped(SimulatedNode<?, ?> node) {
+        coverage.ifPresent(it -> it.stepped(node));
+    }
+
+    /** Returns the features of the run, if this log has found them. */
+    public List<Coverage.Reached> reached() {
+        return coverage.map(Coverage::reached).orElse(List.of());
     }
 
     /** Makes this log keep what the nodes write to the console, instead of letting it through. */
@@ -96,34 +120,17 @@ final class RunLog implements SimulatedNetwork.Observer {
         return new ReplicaComparison(Optional.ofNullable(transcript), transcribesEveryState);
     }
 
-    @Override
-    public void sent(long number, Letter letter) {
-        trace.sent(number, letter);
-        if (transcript != null) {
-            transcript.sent(number, letter);
-        }
-    }
-
-    @Override
-    public void received(long number, Letter letter) {
-        trace.received(number, letter);
-        if (transcript != null) {
-            transcript.received(number, letter);
-        }
-    }
-
-    @Override
-    public void dropped(long number, Letter letter, String reason) {
-        trace.dropped(number, letter, reason);
-        if (transcript != null) {
-            transcript.dropped(number, letter, reason);
-        }
-    }
-
     void event(String what, String detail) {
-        trace.event(what, detail);
-        if (transcript != null) {
-            transcript.event(what + " " + detail);
+        if (isTraced) {
+            trace.event(what, detail);
+            transcript().ifPresent(it -> it.event(what + " " + detail));
+        }
+    }
+
+    /** Notes an event of a node. These are frequent, so the text is joined only for a trace. */
+    void event(String what, String node, String detail) {
+        if (isTraced) {
+            event(what, node + " " + detail);
         }
     }
 
@@ -150,8 +157,9 @@ final class RunLog implements SimulatedNetwork.Observer {
     void faultPoint(String node, String name) {
         var text = "the fault point \"" + name + "\" fires at " + node;
         event("fault", text);
-
         note(text);
+        totals.injected(Faults.FAULT_POINTS, 1);
+        totals.sometimes().record("the fault point " + name + " fires", true);
     }
 
     /** Records a circumstance of the run that its fault plan does not show. */
@@ -196,11 +204,13 @@ final class RunLog implements SimulatedNetwork.Observer {
         }
     }
 
-    Optional<Transcript> transcript() {
+    /** Returns the events of the run, if it is compared with another. */
+    public Optional<Transcript> transcript() {
         return Optional.ofNullable(transcript);
     }
 
-    Timeline timeline() {
+    /** Returns the virtual time of the run. */
+    public Timeline timeline() {
         return timeline;
     }
 
@@ -208,7 +218,8 @@ final class RunLog implements SimulatedNetwork.Observer {
         return trace;
     }
 
-    SweepTotals totals() {
+    /** Returns the counts of the run. */
+    public SweepTotals totals() {
         return totals;
     }
 

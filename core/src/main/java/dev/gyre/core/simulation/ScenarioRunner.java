@@ -1,16 +1,16 @@
 package dev.gyre.core.simulation;
 
-import dev.gyre.core.search.SweepTotals;
-import dev.gyre.core.search.FailedRun;
 import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.audit.Observations;
 import dev.gyre.core.explain.Reporting;
 import dev.gyre.core.harness.Lineage;
 import dev.gyre.core.harness.ShrinkBudget;
 import dev.gyre.core.nemesis.Faults;
+import dev.gyre.core.search.FailedRun;
 import dev.gyre.core.search.PassReport;
 import dev.gyre.core.search.Subject;
 import dev.gyre.core.search.Sweep;
+import dev.gyre.core.search.SweepTotals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -94,11 +94,13 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
     public void conclude(boolean hasSeveralSeeds) {
         var observations = totals.observations();
         var unmet = totals.sometimes().unmet();
-        // Without a served request, checks of safety pass whatever the nodes do. An unmet assertion of the test says more.
+        // Without a served request, checks of safety pass whatever the nodes do. An unmet assertion of the test says
+        // more.
         if (hasSeveralSeeds && unmet.isEmpty() && !totals.operations().isEmpty() && !totals.hasServed()) {
             observations.add(
-                    SimulationProblem.NEVER_SERVED.problem("no request was served in " + Wording.count(totals.seeds(), "seed")
-                            + ", so the test has checked nothing. Look at the errors that the clients get"),
+                    SimulationProblem.NEVER_SERVED.problem(
+                            "no request was served in " + Wording.count(totals.seeds(), "seed")
+                                    + ", so the test has checked nothing. Look at the errors that the clients get"),
                     "",
                     true);
         }
@@ -156,15 +158,18 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
                 : this;
         var whole = quick.failed(found);
         var unshrunk = Optional.of(new FailedRun<>(whole.runner(), Optional.of(found.script()), found));
-        return whole.shrink(Optional.empty(), budget).or(() -> unshrunk.filter(any -> budget.isSpent())).flatMap(smallest -> {
-            // The message of a livelock must name the budget of the test.
-            var shown = quick.equals(this)
-                    ? smallest.trial()
-                    : failed(found).runner().repeat(smallest.script(), Optional.empty(), Long.MAX_VALUE);
-            return shown.failure()
-                    .flatMap(failure -> reporting.explain(smallest))
-                    .map(explanation -> FailureReport.shrunk(shown, found.script(), budget, explanation, reporting));
-        });
+        return whole.shrink(Optional.empty(), budget)
+                .or(() -> unshrunk.filter(any -> budget.isSpent()))
+                .flatMap(smallest -> {
+                    // The message of a livelock must name the budget of the test.
+                    var shown = quick.equals(this)
+                            ? smallest.trial()
+                            : failed(found).runner().repeat(smallest.script(), Optional.empty(), Long.MAX_VALUE);
+                    return shown.failure()
+                            .flatMap(failure -> reporting.explain(smallest))
+                            .map(explanation ->
+                                    FailureReport.shrunk(shown, found.script(), budget, explanation, reporting));
+                });
     }
 
     private FailedRun<ScenarioScript, Attempt> failed(Attempt found) {

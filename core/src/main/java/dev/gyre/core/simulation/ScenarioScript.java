@@ -1,6 +1,5 @@
 package dev.gyre.core.simulation;
 
-import java.util.function.LongPredicate;
 import dev.gyre.core.nemesis.ScheduledFault;
 import dev.gyre.core.search.Shrinkable;
 import dev.gyre.core.simulation.RecordingRandom.Action;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

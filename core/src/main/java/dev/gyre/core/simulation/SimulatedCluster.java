@@ -1,6 +1,5 @@
 package dev.gyre.core.simulation;
 
-import dev.gyre.core.StorageException;
 import dev.gyre.core.nemesis.Agenda;
 import dev.gyre.core.nemesis.ClusterActivity;
 import dev.gyre.core.nemesis.FaultTarget;
@@ -11,11 +10,8 @@ import dev.gyre.core.nemesis.ScheduledFault;
 import dev.gyre.core.search.World;
 import dev.gyre.core.simulation.ScenarioScript.Group;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -34,12 +30,9 @@ final class SimulatedCluster implements FaultTarget {
     private final Roles roles;
     private final List<String> exposedClients = new ArrayList<>();
     private final List<String> outdated;
-    private final Map<String, Simulation.Part<?, ?>> partsById = new LinkedHashMap<>();
-    private final Map<String, List<String>> sparedByFault = new TreeMap<>();
-
-    private final Map<String, SimulatedNode<?, ?>> nodes = new TreeMap<>();
+    private final Layout layout;
+    private final SimulatedNodes nodes;
     private final List<SimulatedNetwork.Observer> observers = new ArrayList<>();
-    private final Map<String, ReplicaComparison> replicasByRole = new TreeMap<>();
     private final ScenarioWorld world;
     private final List<String> targets;
     private final List<String> allowed;
@@ -47,10 +40,7 @@ final class SimulatedCluster implements FaultTarget {
     private final ClusterActivity activity;
     private final Nemesis nemesis;
     private final ScriptedFaults scripted;
-    private final InvariantChecker invariants;
-
     private final Operators operators;
-    private final Map<String, Group> groupsByNode = new TreeMap<>();
     private int clientCount;
 
     SimulatedCluster(Simulation<?, ?> simulation, ScenarioWorld world, RandomStreams streams, RunLog log) {
@@ -60,8 +50,8 @@ final class SimulatedCluster implements FaultTarget {
         this.timeline = log.timeline();
         this.roles = simulation.roles();
         this.groups = world.script().groups();
-        this.machines = world.script().all(Group::machines);
-        groups.forEach(group -> group.machines().forEach(id -> groupsByNode.put(id, group)));
+        this.layout = new Layout(roles, groups);
+        this.machines = layout.nodes();
         this.outdated = new ArrayList<>(roles.upgradable());
         outdated.retainAll(machines);
         this.world = world;
@@ -73,49 +63,39 @@ final class SimulatedCluster implements FaultTarget {
         this.nemesis = new Nemesis(this, world.intervalNanos(), this::struck);
         this.operators = new Operators(this, log::operated, this::changed);
         this.scripted = new ScriptedFaults(this, machines, log, streams, this::known);
-        this.invariants = new InvariantChecker(
-                timeline,
-                simulation.invariants(),
-                roles.others().isEmpty() && simulation.serviceIds().isEmpty());
-        timeline.audit().follow(simulation.findingRules());
+        var options = new SimulatedNodes.Options(
+                simulation.checksReplicas(),
+                simulation.takesEarlySnapshots(),
+                !simulation.services().isEmpty());
+        this.nodes = new SimulatedNodes(layout, simulation.program(), log, streams, log::failed, options);
+        nodes.watchSteps(activity::stepped);
         observers.add(activity);
-        observers.add(log);
-        log.start().ifPresent(observers::add);
-        log.coverage().ifPresent(observers::add);
+        observers.addAll(log.start());
     }
 
     /** Attaches all participants and then starts them, because a service may send messages from its factory. */
     void start() {
-        var parts = simulation.parts(groups);
-        parts.forEach(this::add);
+        var participants = new ArrayList<SimulatedNode<?, ?>>();
+        simulation.services().forEach(it -> participants.add(nodes.addService(it.id(), it.version(), network::send)));
+        var clusters = new ArrayList<>(layout.clusters());
+        clusters.add(clusters.removeFirst()); // the role that clients call starts last
+        clusters.forEach(ids -> ids.forEach(id -> participants.add(nodes.add(id, List.of(), network::send))));
+        participants.forEach(node -> network.attach(node.id(), node));
         roles.requirePeersAmong(machines);
-        machines.forEach(network::nameNode);
-        stubs().forEach(network::nameStub);
-        if (!roles.others().isEmpty()) {
-            parts.stream().filter(part -> machines.contains(part.id())).forEach(part -> partsById.put(part.id(), part));
-            network.treatAsRemote(this::isRemote, letter -> roles.mayCall(roleOf(letter.src()), roleOf(letter.dest())));
-        }
+        layout.configure(network);
         for (var link : simulation.linkLatencies()) {
             idsOf(link.one())
                     .forEach(one ->
                             idsOf(link.other()).forEach(other -> network.useLatency(one, other, link.latency())));
         }
-        spared(Faults.LOSS).forEach(id -> network.spare(id, SimulatedNetwork.Fate.LOST));
-        spared(Faults.DUPLICATE).forEach(id -> network.spare(id, SimulatedNetwork.Fate.REPEATED));
-        spared(Faults.REORDER).forEach(id -> network.spare(id, SimulatedNetwork.Fate.HELD));
         var founders = world.script().all(Group::founders);
         machines.stream().filter(id -> !founders.contains(id)).forEach(id -> node(id).switchOff());
-        if (world.encodesMessages() && simulation.encodesMessages()) {
+        boolean encodes = world.encodesMessages() && simulation.encodesMessages();
+        if (encodes) {
             log.list("messages are encoded as JSON");
-            machines.forEach(id -> node(id).encodeMessages());
         }
-        if (world.isGuided()) {
-            machines.forEach(id -> node(id).drawMachine());
-        }
-        if (world.nemesis().contains(Faults.KILL_PROCESS)) {
-            machines.forEach(id -> node(id).keepCacheWhenStopped());
-        }
-        parts.forEach(part -> node(part.id()).start());
+        nodes.equip(encodes, world.isGuided(), world.nemesis().contains(Faults.KILL_PROCESS));
+        participants.forEach(SimulatedNode::start);
         findOperators();
     }
 
@@ -126,27 +106,11 @@ final class SimulatedCluster implements FaultTarget {
                 .orElseGet(() -> List.of(roles.own().isEmpty() && SimulatedNetwork.isNode(name) ? name : known(name)));
     }
 
-    private boolean isRemote(Letter letter) {
-        var sender = partsById.get(letter.src());
-        var receiver = partsById.get(letter.dest());
-        return sender != null
-                && receiver != null
-                && !sender.role().equals(receiver.role())
-                && !sender.peers().orElse(List.of()).contains(letter.dest())
-                && !receiver.peers().orElse(List.of()).contains(letter.src());
-    }
-
     private Group group(String role) {
         return groups.stream()
                 .filter(group -> group.role().equals(role))
                 .findFirst()
                 .orElseThrow();
-    }
-
-    /** Returns the name of a node's role, or the empty string for an added service. */
-    private String roleOf(String id) {
-        var group = groupsByNode.get(id);
-        return group == null ? "" : group.role();
     }
 
     /** Gives an operator to each role that has a plan, or that supports an allowed fault which needs one, drawn or not. */
@@ -155,15 +119,18 @@ final class SimulatedCluster implements FaultTarget {
         for (var group : groups) {
             if (group.administration().isPresent()) {
                 scripted.disturb();
-                operators.add(group.machines(), group.founders(), group.administration().get());
-            } else if (roles.isCluster(group.role())
-                    && needed.stream().anyMatch(fault -> !roles.spares(group.role(), fault))) {
+                operators.add(
+                        group.machines(),
+                        group.founders(),
+                        group.administration().get());
+            } else if (layout.administrable(needed).contains(group.founders())) {
                 var unused = operators.addIfOffered(group.founders());
             }
         }
         if (!needed.isEmpty() && operators.isEmpty()) {
-            throw new UnsupportedFault("the nodes do not support the fault " + needed.getFirst()
-                    + "; remove it, embed a RaftService, or call SimulationHooks.of(node).administer(...) in the service's constructor");
+            throw new UnsupportedFault(
+                    "the nodes do not support the fault " + needed.getFirst()
+                            + "; remove it, embed a RaftService, or call SimulationHooks.of(node).administer(...) in the service's constructor");
         }
     }
 
@@ -174,22 +141,6 @@ final class SimulatedCluster implements FaultTarget {
         UnsupportedFault(String message) {
             super(message);
         }
-    }
-
-    private <P, S> void add(Simulation.Part<P, S> part) {
-        if (nodes.containsKey(part.id())) {
-            throw new IllegalArgumentException(
-                    "two participants have the id " + part.id() + "; rename a role or a service");
-        }
-        var identity = new SimulatedNode.Identity(
-                part.id(), part.peers().orElse(world.script().nodes()), part.arguments());
-        var watcher = new NodeWatcher(part.role(), machines.contains(part.id()));
-        var version = part.version();
-        var node = new SimulatedNode.Builder<>(identity, version.payloads(), version.factory(), streams, watcher)
-                .on(timeline, network::send);
-        node.limitSignals(simulation.stepBudget());
-        network.attach(part.id(), node);
-        nodes.put(part.id(), node);
     }
 
     Operators operators() {
@@ -215,7 +166,10 @@ final class SimulatedCluster implements FaultTarget {
     List<String> switchedOn(String role) {
         var group = group(role);
         return group.administration().isPresent()
- ? group.machines().stream().filter(id -> !node(id).isSwitchedOff()).toList() : group.founders();
+                ? group.machines().stream()
+                        .filter(id -> !node(id).isSwitchedOff())
+                        .toList()
+                : group.founders();
     }
 
     /** Returns the id of a new client. */
@@ -234,16 +188,8 @@ final class SimulatedCluster implements FaultTarget {
         }
     }
 
-    private Stream<String> stubs() {
-        return roles.all().filter(SimulatedRole::isStub).map(SimulatedRole::name);
-    }
-
     SimulatedNode<?, ?> node(String id) {
-        var node = nodes.get(id);
-        if (node == null) {
-            throw new IllegalArgumentException(id + " is not one of the nodes " + nodes.keySet());
-        }
-        return node;
+        return nodes.get(id);
     }
 
     @Override
@@ -260,17 +206,15 @@ final class SimulatedCluster implements FaultTarget {
 
     @Override
     public List<String> spared(String fault) {
-        return sparedByFault.computeIfAbsent(
-                fault,
-                absent -> machines.stream()
-                        .filter(id -> roles.spares(roleOf(id), fault))
-                        .toList());
+        return layout.spared(fault);
     }
 
     @Override
     public List<String> services() {
-        var exposed = stubs().filter(id -> !spared(Faults.SERVICES).contains(id));
-        return Stream.concat(simulation.serviceIds().stream(), exposed).toList();
+        var exposed =
+                layout.stubs().stream().filter(id -> !spared(Faults.SERVICES).contains(id));
+        return Stream.concat(simulation.services().stream().map(Simulation.AddedService::id), exposed)
+                .toList();
     }
 
     @Override
@@ -412,8 +356,8 @@ final class SimulatedCluster implements FaultTarget {
 
     /** Checks that an id denotes a participant or a client. The shrinker may have removed a node that a fault names. */
     private String known(String id) {
-        if (!nodes.containsKey(id) && !SimulatedNetwork.isClient(id) && !world.isFixed()) {
-            throw new IllegalArgumentException(id + " is not one of the nodes " + nodes.keySet());
+        if (!nodes.ids().contains(id) && !SimulatedNetwork.isClient(id) && !world.isFixed()) {
+            throw new IllegalArgumentException(id + " is not one of the nodes " + nodes.ids());
         }
         return id;
     }
@@ -421,13 +365,13 @@ final class SimulatedCluster implements FaultTarget {
     /** Heals all faults, restarts crashed nodes, and cancels the faults that are still to come. */
     void healAll() {
         nemesis.stop();
-        scripted.healAll(List.copyOf(nodes.keySet()));
+        scripted.healAll(nodes.ids());
     }
 
     /** Restarts nodes that stopped after the faults were healed, because they learned late of a failed sync. */
     void restartStopped(List<String> except) {
-        nodes.forEach((id, node) -> {
-            if (!node.isUp() && !node.isSwitchedOff() && !except.contains(id)) {
+        nodes.ids().forEach(id -> {
+            if (!node(id).isUp() && !node(id).isSwitchedOff() && !except.contains(id)) {
                 scripted.heal(new Fault.Restart(id));
             }
         });
@@ -454,68 +398,6 @@ final class SimulatedCluster implements FaultTarget {
         @Override
         public void dropped(long number, Letter letter, String reason) {
             observers.forEach(observer -> observer.dropped(number, letter, reason));
-        }
-    }
-
-    private final class NodeWatcher implements SimulatedNode.Watcher {
-        private final String role;
-        private final boolean isInCluster;
-
-        NodeWatcher(String role, boolean isInCluster) {
-            this.role = role;
-            this.isInCluster = isInCluster;
-        }
-
-        @Override
-        public Optional<ReplicaComparison> replicas() {
-            return isInCluster && simulation.checksReplicas()
-                    ? Optional.of(replicasByRole.computeIfAbsent(role, absent -> log.newReplicaComparison()))
-                    : Optional.empty();
-        }
-
-        @Override
-        public void stepped(SimulatedNode<?, ?> node) {
-            invariants.check(role, node).ifPresent(broken -> failed(node.id(), broken));
-            if (isInCluster) {
-                activity.stepped(node);
-                log.coverage().ifPresent(coverage -> coverage.stepped(node));
-            }
-        }
-
-        @Override
-        public boolean isRemote(Letter letter) {
-            return SimulatedCluster.this.isRemote(letter);
-        }
-
-        @Override
-        public boolean wantsEarlySnapshots() {
-            return isInCluster && simulation.takesEarlySnapshots();
-        }
-
-        @Override
-        public void failed(String node, Throwable failure) {
-            log.failed(node, failure);
-        }
-
-        @Override
-        public void sometimes(String name, boolean condition) {
-            log.totals().sometimes().record(name, condition);
-        }
-
-        @Override
-        public void faultPoint(String node, String name) {
-            log.faultPoint(node, name);
-            log.totals().injected(Faults.FAULT_POINTS, 1);
-        }
-
-        @Override
-        public void stopped(String node, StorageException failure) {
-            log.event("stopped", node + ": " + failure.getMessage());
-        }
-
-        @Override
-        public void disk(String node, String what) {
-            log.event("disk", node + " " + what);
         }
     }
 }

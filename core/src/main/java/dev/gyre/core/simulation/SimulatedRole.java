@@ -4,6 +4,7 @@ import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.host.ServiceRole;
 import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.search.FaultSelection;
+import dev.gyre.core.search.Program;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,6 +32,10 @@ public final class SimulatedRole<M, S> {
 
     /** One version of a role's program. */
     record Version<P, T>(Class<P> payloads, ServiceFactory<P, T> factory) {
+        static <P, T> Version<P, T> of(Program<P, T> program) {
+            return new Version<>(program.payloads(), program.factory());
+        }
+
         void installOn(SimulatedNode<?, ?> node) {
             node.upgrade(payloads, factory);
         }

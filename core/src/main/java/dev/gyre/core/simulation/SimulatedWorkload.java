@@ -25,5 +25,5 @@ public abstract class SimulatedWorkload {
      * @hidden
      */
     @Internal
-    protected abstract Subject<?> on(ClusterSpec<?, ?> cluster);
+    protected abstract Subject<?> on(ClusterSpec cluster);
 }

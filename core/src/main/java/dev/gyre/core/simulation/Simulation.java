@@ -16,6 +16,7 @@ import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.search.ClusterSpec;
 import dev.gyre.core.search.FaultSelection;
 import dev.gyre.core.search.PassReport;
+import dev.gyre.core.search.Program;
 import dev.gyre.core.search.Subject;
 import dev.gyre.core.search.Sweep;
 import dev.gyre.core.search.Trial;
@@ -87,7 +88,7 @@ public final class Simulation<M, S> {
 
     private final Class<M> payloads;
     private final ServiceFactory<M, S> factory;
-    private final List<Part<?, ?>> services = new ArrayList<>();
+    private final List<AddedService> services = new ArrayList<>();
     private final List<Invariants<?>> invariants = new ArrayList<>();
     private Optional<List<String>> nodeIds = Optional.empty();
     private List<String> arguments = List.of();
@@ -126,18 +127,8 @@ public final class Simulation<M, S> {
     private Optional<LongFunction<String>> replayCommand = Optional.empty();
     private Reporting reporting = Reporting.ofProperties();
 
-    /**
-     * A participant: a node of a role, or an auxiliary service.
-     *
-     * @param role is equal for the nodes that are compared with each other, and empty for the simulation's own
-     * @param peers its {@code nodeIds()}, unless those are the simulation's own nodes
-     */
-    record Part<P, T>(
-            String id,
-            String role,
-            SimulatedRole.Version<P, T> version,
-            List<String> arguments,
-            Optional<List<String>> peers) {}
+    /** An auxiliary service. */
+    record AddedService(String id, SimulatedRole.Version<?, ?> version) {}
 
     /** The plan of an operator, or else the kinds from which each seed draws one. */
     private record Procedures(Set<AdminKind> kinds, Optional<AdminPlan> plan) {}
@@ -220,8 +211,7 @@ public final class Simulation<M, S> {
      *     digit, because those denote clients and nodes
      */
     public <P, T> Simulation<M, S> with(String id, Class<P> servicePayloads, ServiceFactory<P, T> serviceFactory) {
-        var version = new SimulatedRole.Version<>(servicePayloads, serviceFactory);
-        services.add(new Part<>(id, id, version, List.of(), Optional.empty()));
+        services.add(new AddedService(id, new SimulatedRole.Version<>(servicePayloads, serviceFactory)));
         return this;
     }
 
@@ -535,8 +525,9 @@ public final class Simulation<M, S> {
         return this;
     }
 
-    List<Invariants<?>> invariants() {
-        return invariants;
+    Program<M, S> program() {
+        return new Program<>(
+                payloads, factory, arguments, List.copyOf(invariants), stepBudget, findingRules, runListener);
     }
 
     private static Duration positive(Duration value, String what) {
@@ -660,15 +651,8 @@ public final class Simulation<M, S> {
      * @since 0.6.0
      */
     public <N, T> Simulation<N, T> running(Application application, ServiceRole<N, T> own) {
-        var others = application.roles().stream()
-                .filter(role -> !role.name().equals(own.name()))
-                .<SimulatedRole<?, ?>>map(SimulatedRole::of)
-                .toList();
-        if (others.size() == application.roles().size()) {
-            throw new IllegalArgumentException(own.name() + " is none of the roles " + application.roles());
-        }
         var simulation = running(SimulatedRole.of(own));
-        simulation.roles = new Roles(simulation.roles.own(), others, Optional.of(application));
+        simulation.roles = Roles.of(application, own);
         return simulation;
     }
 
@@ -728,24 +712,8 @@ public final class Simulation<M, S> {
         return roles;
     }
 
-    List<String> serviceIds() {
-        return services.stream().map(Part::id).toList();
-    }
-
-    /** Returns the auxiliary services, the nodes of the other roles, and those of the simulation's own. */
-    List<Part<?, ?>> parts(List<Group> groups) {
-        var parts = new ArrayList<>(services);
-        for (var group : groups.subList(1, groups.size())) {
-            var role = roles.named(group.role()).orElseThrow();
-            var peers = role.givenPeers().or(() -> Optional.of(role.nodeIds()));
-            group.machines()
-                    .forEach(id ->
-                            parts.add(new Part<>(id, role.name(), role.firstVersion(), role.nodeArguments(), peers)));
-        }
-        var version = new SimulatedRole.Version<>(payloads, factory);
-        var peers = roles.own().flatMap(SimulatedRole::givenPeers);
-        groups.getFirst().machines().forEach(id -> parts.add(new Part<>(id, "", version, arguments, peers)));
-        return parts;
+    List<AddedService> services() {
+        return services;
     }
 
     FindingRules findingRules() {
@@ -889,7 +857,8 @@ public final class Simulation<M, S> {
      * @throws SimulationFailure if the run fails
      */
     public Report run(long seed, Scenario<M> scenario) {
-        return reportOf(new ScenarioRunner<>(this, scenario).attempt(new RandomStreams(seed), Optional.empty(), RunLog.plain()));
+        return reportOf(new ScenarioRunner<>(this, scenario)
+                .attempt(new RandomStreams(seed), Optional.empty(), RunLog.plain()));
     }
 
     /**
@@ -952,21 +921,15 @@ public final class Simulation<M, S> {
                 "earlySnapshots, compareReplicas or encodeMessages",
                 "write a scenario");
         var phases = new ClusterSpec.Phases(chaos, settle, recoveryLimit, healsMajorityFirst);
-        var cluster = new ClusterSpec<>(
-                payloads,
-                factory,
-                arguments,
-                List.copyOf(invariants),
+        var cluster = new ClusterSpec(
+                program(),
                 nodeIds,
                 roles.application(),
                 latency,
                 faults,
                 phases,
-                stepBudget,
-                findingRules,
                 passReport,
                 totals -> publish(new SweepSummary(totals)),
-                runListener,
                 replayCommand);
         sweep(seeds, workload.on(cluster), true);
     }

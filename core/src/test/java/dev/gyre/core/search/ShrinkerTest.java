@@ -2,11 +2,11 @@ package dev.gyre.core.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.function.LongPredicate;
 import dev.gyre.core.harness.ShrinkBudget;
 import dev.gyre.core.nemesis.ScheduledFault;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;

@@ -4,7 +4,6 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.stream.Stream;
 import dev.gyre.core.Administration;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
@@ -23,6 +22,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the operator on a service that keeps its members in this test, and records how its nodes are started. */
@@ -244,12 +244,15 @@ class SimulatedOperatorTest {
             simulation.run(seed, run -> {
                 found(run);
                 run.every(Duration.ofMillis(100), () -> sizes.add(voters.size()));
-                run.check(() -> assertThat(Stream.of(run.nodeIds(), List.copyOf(voters))).containsOnly(FOUNDERS));
+                run.check(() -> assertThat(Stream.of(run.nodeIds(), List.copyOf(voters)))
+                        .containsOnly(FOUNDERS));
             });
             assertThat(starts).isEmpty();
         }
 
-        assertThat(sizes).as("a single voter remains when a removal overtakes an addition").containsExactly(1, 2, 3);
+        assertThat(sizes)
+                .as("a single voter remains when a removal overtakes an addition")
+                .containsExactly(1, 2, 3);
     }
 
     @Test
@@ -275,7 +278,9 @@ class SimulatedOperatorTest {
             }
         }
 
-        assertThat(gaps).isNotEmpty().allMatch(gap -> gap >= recovery.minusMillis(10).toNanos());
+        assertThat(gaps)
+                .isNotEmpty()
+                .allMatch(gap -> gap >= recovery.minusMillis(10).toNanos());
     }
 
     @Test

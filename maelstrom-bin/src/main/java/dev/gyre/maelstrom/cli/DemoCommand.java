@@ -1,6 +1,7 @@
 package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.simulation.Latency;
+import dev.gyre.core.simulation.Layout;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.maelstrom.demo.Demo;
 import dev.gyre.maelstrom.demo.DemoFailure;
@@ -10,7 +11,6 @@ import dev.gyre.maelstrom.process.ProcessClusterHost;
 import dev.gyre.maelstrom.process.ProcessDriver;
 import dev.gyre.maelstrom.process.ServerNetwork;
 import dev.gyre.maelstrom.store.StoreFolder;
-import dev.gyre.workloads.engine.Layout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package dev.gyre.maelstrom.cli;
 
-import dev.gyre.workloads.sweep.TestSpec;
 import dev.gyre.core.host.Node;
 import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.search.FaultSelection;
 import dev.gyre.workloads.operator.Rescaler;
+import dev.gyre.workloads.sweep.TestSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,8 +58,8 @@ final class FaultFlags {
 
     /** Throws a {@link UsageError} if a selected fault would miss the files of nodes that get these arguments. */
     void checkDataFolder(List<String> nodeArguments) {
-        boolean wipes = selection().names().contains(Faults.WIPE)
-                || selection().names().contains(Faults.KILL_WIPE);
+        boolean wipes =
+                selection().names().contains(Faults.WIPE) || selection().names().contains(Faults.KILL_WIPE);
         if (wipes && nodeArguments.stream().anyMatch(word -> word.split("=", 2)[0].equals(Node.DATA_DIR))) {
             throw new UsageError(
                     "--nemesis " + nemesis + " deletes files only in the folder that the workbench passes in "

@@ -1,7 +1,7 @@
 package dev.gyre.maelstrom.cli;
 
+import dev.gyre.core.search.Program;
 import dev.gyre.maelstrom.simulate.Programs;
-import dev.gyre.workloads.simulate.Program;
 import java.util.List;
 
 /**

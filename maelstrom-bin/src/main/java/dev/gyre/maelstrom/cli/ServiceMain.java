@@ -3,8 +3,8 @@ package dev.gyre.maelstrom.cli;
 import dev.gyre.core.config.CommandLine;
 import dev.gyre.core.config.Help;
 import dev.gyre.core.host.Node;
+import dev.gyre.core.search.Program;
 import dev.gyre.maelstrom.simulate.UserService;
-import dev.gyre.workloads.simulate.Program;
 import java.util.List;
 
 /** The main class of the node processes that {@code maelstrom test --service} starts. */

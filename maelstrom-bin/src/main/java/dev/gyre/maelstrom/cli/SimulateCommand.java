@@ -13,9 +13,9 @@ import dev.gyre.maelstrom.report.RunReport;
 import dev.gyre.maelstrom.store.RunArguments;
 import dev.gyre.maelstrom.store.StoreFolder;
 import dev.gyre.workloads.engine.RunObserver;
-import dev.gyre.workloads.result.SweepVerdict;
+import dev.gyre.workloads.engine.Script;
 import dev.gyre.workloads.result.Story;
-import dev.gyre.workloads.shrink.Script;
+import dev.gyre.workloads.result.SweepVerdict;
 import dev.gyre.workloads.shrink.ScriptFile;
 import dev.gyre.workloads.shrink.ScriptRunner;
 import dev.gyre.workloads.text.Phrases;
@@ -167,7 +167,9 @@ final class SimulateCommand extends Subcommand {
         }
         sweep.reportProgress(console.progressEveryNanos(), console::progress);
         var summary = new SweepVerdict(findingRules());
-        var invalid = sweep.runInParallel(cores, seed -> summary.add(seed, seed.trial().simulated(), seed.trial().results()));
+        var invalid = sweep.runInParallel(
+                cores,
+                seed -> summary.add(seed, seed.trial().simulated(), seed.trial().results()));
         invalid.flatMap(seed -> seed.trial().run().wrongCall()).ifPresent(problem -> {
             throw new UsageError(problem);
         });
@@ -383,7 +385,9 @@ final class SimulateCommand extends Subcommand {
             ScriptRunner.Outcome before,
             ShrinkBudget budget)
             throws IOException {
-        var shrunk = subject(settings, nodes).failed(script, before).shrink(script(folder.resolve(RunReport.SHRUNK)), budget);
+        var shrunk = subject(settings, nodes)
+                .failed(script, before)
+                .shrink(script(folder.resolve(RunReport.SHRUNK)), budget);
         if (shrunk.isEmpty()) {
             return Optional.empty();
         }

@@ -7,6 +7,7 @@ import dev.gyre.core.explain.FailurePage;
 import dev.gyre.core.explain.Recorder;
 import dev.gyre.core.explain.Reporting;
 import dev.gyre.core.explain.Rerun;
+import dev.gyre.core.search.Program;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.maelstrom.process.ExternalClusterHost;
 import dev.gyre.maelstrom.process.ProcessClusterHost;
@@ -26,13 +27,12 @@ import dev.gyre.workloads.engine.NodeEvent;
 import dev.gyre.workloads.engine.Run;
 import dev.gyre.workloads.engine.RunObserver;
 import dev.gyre.workloads.engine.RunResult;
+import dev.gyre.workloads.engine.Script;
 import dev.gyre.workloads.journal.JournalEntry;
 import dev.gyre.workloads.result.Results;
 import dev.gyre.workloads.result.Story;
-import dev.gyre.workloads.shrink.Script;
 import dev.gyre.workloads.shrink.ScriptFile;
 import dev.gyre.workloads.shrink.ScriptRunner;
-import dev.gyre.workloads.simulate.Program;
 import dev.gyre.workloads.spec.WorkloadSpec;
 import dev.gyre.workloads.spec.Workloads;
 import dev.gyre.workloads.text.Phrases;
@@ -86,7 +86,8 @@ record TestRunner(Path store, Console console) {
             var run = execute(
                     settings, placement, workload, folder, new Observer(console, files, settings.logging(), true));
             return withPage(
-                    write(files, folder, settings, run, Results.of(run, settings.availability()), Optional.empty()), settings);
+                    write(files, folder, settings, run, Results.of(run, settings.availability()), Optional.empty()),
+                    settings);
         }
     }
 
@@ -112,7 +113,13 @@ record TestRunner(Path store, Console console) {
                     .onExit(aborted -> exited(
                             () -> {
                                 try (files) {
-                                    return write(files, folder, settings, aborted.run(), aborted.results(), Optional.of(aborted));
+                                    return write(
+                                            files,
+                                            folder,
+                                            settings,
+                                            aborted.run(),
+                                            aborted.results(),
+                                            Optional.of(aborted));
                                 }
                             },
                             settings,
@@ -245,7 +252,7 @@ record TestRunner(Path store, Console console) {
             throws IOException {
         var failure = files.write(run, results, title(settings), describe(settings), simulated.isPresent());
         files.note(ResultsFormatter.text(results));
-        var judged = simulated.map(it -> new ScriptRunner.Outcome(it.simulated(), results, it.script()));
+        var judged = simulated.map(it -> new ScriptRunner.Outcome(it.simulated(), results));
         return new Report(run, results, folder, failure, judged, List.of());
     }
 

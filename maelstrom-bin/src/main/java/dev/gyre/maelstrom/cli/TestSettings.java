@@ -1,11 +1,11 @@
 package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.harness.Lineage;
+import dev.gyre.core.search.Program;
 import dev.gyre.workloads.engine.RunPlan;
+import dev.gyre.workloads.engine.Script;
 import dev.gyre.workloads.result.Availability;
-import dev.gyre.workloads.shrink.Script;
 import dev.gyre.workloads.shrink.ScriptRunner;
-import dev.gyre.workloads.simulate.Program;
 import dev.gyre.workloads.spec.Workloads;
 import dev.gyre.workloads.text.Phrases;
 import java.util.List;

@@ -2,10 +2,10 @@ package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.host.Application;
 import dev.gyre.core.host.ServiceRole;
+import dev.gyre.core.search.Program;
 import dev.gyre.core.simulation.Invariants;
 import dev.gyre.maelstrom.simulate.UserApplication;
 import dev.gyre.maelstrom.simulate.UserService;
-import dev.gyre.workloads.simulate.Program;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,12 +2,12 @@ package dev.gyre.maelstrom.demo;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.simulation.Latency;
+import dev.gyre.core.simulation.Layout;
 import dev.gyre.core.simulation.RandomStreams;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.maelstrom.demo.WordCountNodes.Status;
 import dev.gyre.workloads.engine.ClusterHost;
-import dev.gyre.workloads.engine.Layout;
 import dev.gyre.workloads.engine.NodeEvent;
 import dev.gyre.workloads.engine.NodeLifecycle;
 import dev.gyre.workloads.engine.Nodes;

@@ -1,12 +1,12 @@
 package dev.gyre.maelstrom.process;
 
 import dev.gyre.core.simulation.Latency;
+import dev.gyre.core.simulation.Layout;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.net.Address;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetSettings;
 import dev.gyre.workloads.engine.BuiltInServices;
-import dev.gyre.workloads.engine.Layout;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.gyre.maelstrom.simulate;
 
 import dev.gyre.core.Service;
-import dev.gyre.workloads.simulate.Program;
+import dev.gyre.core.search.Program;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

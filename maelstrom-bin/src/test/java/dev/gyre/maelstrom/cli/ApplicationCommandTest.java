@@ -113,7 +113,9 @@ class ApplicationCommandTest extends CommandLineTest {
                 .as(this::out)
                 .isZero();
 
-        assertThat(out()).containsPattern("remove-member .* [1-9]\\d* committed").containsPattern("wipe +[1-9]");
+        assertThat(out())
+                .containsPattern("remove-member .* [1-9]\\d* committed")
+                .containsPattern("wipe +[1-9]");
     }
 
     @Test

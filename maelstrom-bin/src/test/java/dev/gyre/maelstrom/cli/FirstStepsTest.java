@@ -8,6 +8,7 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.checker.Validity;
+import dev.gyre.core.search.Program;
 import dev.gyre.maelstrom.simulate.Programs;
 import dev.gyre.maelstrom.simulate.UserService;
 import dev.gyre.raft.RaftEvent;
@@ -23,7 +24,6 @@ import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import dev.gyre.workloads.engine.RunObserver;
 import dev.gyre.workloads.result.Results;
-import dev.gyre.workloads.simulate.Program;
 import dev.gyre.workloads.simulate.Simulator;
 import dev.gyre.workloads.spec.Workloads;
 import java.io.IOException;
@@ -162,7 +162,7 @@ class FirstStepsTest {
         var workload = Workloads.create(settings.workload(), settings.options()).orElseThrow();
         var run = Simulator.run(settings.plan(), workload, node, new RunObserver() {});
         if (command.contains("--nemesis")) {
-            assertThat(run.schedule().faults()).isNotEmpty();
+            assertThat(run.script().faults()).isNotEmpty();
         }
         return Results.of(run.result(), settings.availability());
     }

@@ -2,12 +2,12 @@ package dev.gyre.maelstrom.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import dev.gyre.testsupport.Effort;
 import dev.gyre.testsupport.EveryCommit;
 import dev.gyre.testsupport.Slow;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the faults that wipe disks and change the membership. */
 class NemesisReplicaTest extends CommandLineTest {

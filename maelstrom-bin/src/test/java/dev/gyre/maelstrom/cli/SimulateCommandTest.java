@@ -41,7 +41,9 @@ class SimulateCommandTest extends CommandLineTest {
     @Test
     @EveryCommit
     void singleSeedIsStoredAlthoughItPasses() {
-        assertThat(command("simulate -w echo --bin echo --time-limit 2 --seeds 1 --seed 7")).as(out()).isZero();
+        assertThat(command("simulate -w echo --bin echo --time-limit 2 --seeds 1 --seed 7"))
+                .as(out())
+                .isZero();
 
         assertThat(result("/valid?")).isEqualTo("true");
         assertThat(out()).contains("index.html");
@@ -71,7 +73,11 @@ class SimulateCommandTest extends CommandLineTest {
 
     @Test
     void sweepWhoseFaultsWereNeverInjectedIsUnknown() {
-        assertThat(command("simulate -w lin-kv --bin lin-kv --node-count 1 --time-limit 3 --rate 20 --seeds 2 --nemesis wipe")).as(out()).isEqualTo(ExitCode.UNKNOWN);
+        assertThat(
+                        command(
+                                "simulate -w lin-kv --bin lin-kv --node-count 1 --time-limit 3 --rate 20 --seeds 2 --nemesis wipe"))
+                .as(out())
+                .isEqualTo(ExitCode.UNKNOWN);
 
         assertThat(out())
                 .startsWith("The fault wipe was requested, but never injected.")

@@ -2,13 +2,13 @@ package dev.gyre.maelstrom.killtests;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.simulation.Latency;
+import dev.gyre.core.simulation.Layout;
 import dev.gyre.core.simulation.RandomStreams;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.maelstrom.process.ProcessClusterHost;
 import dev.gyre.maelstrom.process.ProcessDriver;
 import dev.gyre.maelstrom.process.ProcessSpec;
-import dev.gyre.workloads.engine.Layout;
 import dev.gyre.workloads.engine.Nodes;
 import dev.gyre.workloads.engine.Problems;
 import dev.gyre.workloads.json.Json;

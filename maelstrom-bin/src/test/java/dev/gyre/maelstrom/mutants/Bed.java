@@ -2,6 +2,7 @@ package dev.gyre.maelstrom.mutants;
 
 import dev.gyre.core.checker.elle.ConsistencyModel;
 import dev.gyre.core.nemesis.Faults;
+import dev.gyre.core.search.Program;
 import dev.gyre.core.search.World;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.RandomStreams;
@@ -9,7 +10,6 @@ import dev.gyre.maelstrom.simulate.Programs;
 import dev.gyre.workloads.engine.RunPlan;
 import dev.gyre.workloads.result.Results;
 import dev.gyre.workloads.shrink.ScriptRunner;
-import dev.gyre.workloads.simulate.Program;
 import dev.gyre.workloads.spec.Topology;
 import dev.gyre.workloads.spec.Workloads;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package dev.gyre.maelstrom.mutants;
 
+import dev.gyre.core.search.Program;
 import dev.gyre.workloads.result.Results;
 import dev.gyre.workloads.shrink.FailureSignature;
-import dev.gyre.workloads.simulate.Program;
 import java.util.regex.Pattern;
 
 /**

@@ -2,10 +2,10 @@ package dev.gyre.maelstrom.mutants;
 
 import dev.gyre.core.Event;
 import dev.gyre.core.IdCounter;
+import dev.gyre.core.search.Program;
 import dev.gyre.core.simulation.RandomStreams;
 import dev.gyre.examples.echo.EchoNode;
 import dev.gyre.examples.uniqueids.UniqueIdsNode;
-import dev.gyre.workloads.simulate.Program;
 import java.util.List;
 
 /** Faulty nodes for {@code echo} and {@code unique-ids}. */

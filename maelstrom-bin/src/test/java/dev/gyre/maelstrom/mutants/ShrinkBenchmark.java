@@ -1,13 +1,13 @@
 package dev.gyre.maelstrom.mutants;
 
-import dev.gyre.workloads.shrink.ScriptRunner.Outcome;
-import dev.gyre.core.search.FailedRun;
 import dev.gyre.core.explain.ConsoleReport;
 import dev.gyre.core.explain.Reporting;
 import dev.gyre.core.harness.ShrinkBudget;
+import dev.gyre.core.search.FailedRun;
+import dev.gyre.workloads.engine.Script;
 import dev.gyre.workloads.shrink.ScriptFile;
 import dev.gyre.workloads.shrink.ScriptRunner;
-import dev.gyre.workloads.shrink.Script;
+import dev.gyre.workloads.shrink.ScriptRunner.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -99,14 +99,15 @@ public final class ShrinkBenchmark {
         ScriptRunner subject = Bed.subject(mutant.workload(), mutant.program(), seeds);
         var before = subject.run(Optional.empty());
         var budget = new ShrinkBudget(RUNS_MAX, Duration.ofHours(1), Long.MAX_VALUE, line -> {});
-        var shrunk = subject.failed(Optional.empty(), before).shrink(Optional.empty(), budget).orElseThrow();
+        var shrunk = subject.failed(Optional.empty(), before)
+                .shrink(Optional.empty(), budget)
+                .orElseThrow();
         var stored = ScriptFile.read(ScriptFile.write(shrunk.trial().script()));
         var replayed = subject.run(Optional.of(stored)).results();
         return new Case(mutant, before, shrunk, budget.runs(), mutant.isExposedBy(replayed));
     }
 
     static List<String> steps(FailedRun<?, ?> shrunk) {
-        return ConsoleReport.lines(
-                Reporting.ofProperties().explain(shrunk).orElseThrow());
+        return ConsoleReport.lines(Reporting.ofProperties().explain(shrunk).orElseThrow());
     }
 }

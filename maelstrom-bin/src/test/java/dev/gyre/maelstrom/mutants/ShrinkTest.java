@@ -6,13 +6,12 @@ import dev.gyre.core.Event;
 import dev.gyre.core.harness.ShrinkBudget;
 import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.nemesis.ScheduledFault;
+import dev.gyre.core.search.Program;
 import dev.gyre.core.search.Shrinker;
 import dev.gyre.examples.echo.EchoNode;
 import dev.gyre.testsupport.EveryCommit;
 import dev.gyre.testsupport.Slow;
-import dev.gyre.workloads.engine.FaultAndRequestSchedule;
-import dev.gyre.workloads.shrink.Script;
-import dev.gyre.workloads.simulate.Program;
+import dev.gyre.workloads.engine.Script;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +65,8 @@ class ShrinkTest {
 
         for (int budget : List.of(0, 3)) {
             runs.set(0);
-            assertThat(subject.failed(Optional.empty(), before).shrink(Optional.empty(), runs(budget))
+            assertThat(subject.failed(Optional.empty(), before)
+                            .shrink(Optional.empty(), runs(budget))
                             .isPresent())
                     .isEqualTo(budget > 0);
             assertThat(runs).hasValue(budget);
@@ -99,7 +99,8 @@ class ShrinkTest {
         var withoutFaults = subject.run(Optional.empty()).script().withFaults(List.of());
         var before = subject.run(Optional.of(withoutFaults));
 
-        var after = subject.failed(Optional.empty(), before).shrink(Optional.empty(), runs(15))
+        var after = subject.failed(Optional.empty(), before)
+                .shrink(Optional.empty(), runs(15))
                 .orElseThrow()
                 .trial();
 
@@ -110,7 +111,7 @@ class ShrinkTest {
     @Test
     void longOutageThatIsNeededIsShortened() {
         var outage = new ScheduledFault(Faults.LONG_OUTAGE, List.of("90000"), 0, 1);
-        var script = new Script(List.of("n0"), 1, 10, false, new FaultAndRequestSchedule(List.of(outage), List.of()));
+        var script = new Script(List.of("n0"), 1, 10, false, List.of(outage), List.of());
 
         var smallest = Shrinker.shrink(
                 script,

@@ -14,7 +14,7 @@ import dev.gyre.core.Service;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.Storage;
 import dev.gyre.core.kv.KvMessage;
-import dev.gyre.workloads.simulate.Program;
+import dev.gyre.core.search.Program;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;

@@ -9,10 +9,11 @@ import dev.gyre.core.nemesis.ScheduledFault;
 import dev.gyre.core.search.World;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.RandomStreams;
+import dev.gyre.core.simulation.RunLog;
 import dev.gyre.testsupport.EveryCommit;
-import dev.gyre.workloads.engine.FaultAndRequestSchedule;
 import dev.gyre.workloads.engine.RunObserver;
 import dev.gyre.workloads.engine.RunPlan;
+import dev.gyre.workloads.engine.Script;
 import dev.gyre.workloads.json.Json;
 import dev.gyre.workloads.simulate.Simulator;
 import dev.gyre.workloads.spec.Topology;
@@ -57,11 +58,10 @@ class ScheduleTest {
         return Workloads.create(name, settings).orElseThrow();
     }
 
-    private static Simulator.Simulated<?, ?> run(
-            String workload, String node, Optional<FaultAndRequestSchedule> schedule) {
+    private static Simulator.Simulated<?, ?> run(String workload, String node, Optional<Script> schedule) {
         return Simulator.run(
                 plan(3),
-                schedule,
+                new Simulator.Controls(schedule, RunLog.plain(), aborted -> 1, Long.MAX_VALUE),
                 workload(workload),
                 Programs.named(node, List.of()).orElseThrow(),
                 new RunObserver() {});
@@ -81,12 +81,12 @@ class ScheduleTest {
     @EveryCommit
     void runThatFollowsAScheduleIsTheSame(String workload, String node) {
         var drawn = run(workload, node, Optional.empty());
-        assertThat(drawn.schedule().faults()).hasSizeGreaterThan(10);
-        assertThat(drawn.schedule().requests()).hasSizeGreaterThan(50);
+        assertThat(drawn.script().faults()).hasSizeGreaterThan(10);
+        assertThat(drawn.script().requests()).hasSizeGreaterThan(50);
 
-        var followed = run(workload, node, Optional.of(drawn.schedule()));
+        var followed = run(workload, node, Optional.of(drawn.script()));
 
-        assertThat(followed.schedule()).isEqualTo(drawn.schedule());
+        assertThat(followed.script()).isEqualTo(drawn.script());
         assertThat(followed.traceHash()).isEqualTo(drawn.traceHash());
         assertThat(followed.result().events()).isEqualTo(drawn.result().events());
     }
@@ -105,18 +105,21 @@ class ScheduleTest {
         refuses(request(0, "dance"), "operation 0 of the schedule cannot be read");
     }
 
-    private static FaultAndRequestSchedule request(int worker, String function) {
+    private static Script request(int worker, String function) {
         var value = Json.object().arrayNode().add(1).addNull();
-        return new FaultAndRequestSchedule(
-                List.of(),
-                List.of(new FaultAndRequestSchedule.Request(0, worker, false, function, value, Json.object())));
+        return script(List.of(), List.of(new Script.Request(0, worker, false, function, value, Json.object())));
+    }
+
+    private static Script script(List<ScheduledFault> faults, List<Script.Request> requests) {
+        var plan = plan(3);
+        return new Script(plan.nodes(), plan.load().workers(), plan.load().timeLimitNanos(), false, faults, requests);
     }
 
     private static void refuses(ScheduledFault strike, String problem) {
-        refuses(new FaultAndRequestSchedule(List.of(strike), List.of()), problem);
+        refuses(script(List.of(strike), List.of()), problem);
     }
 
-    private static void refuses(FaultAndRequestSchedule schedule, String problem) {
+    private static void refuses(Script schedule, String problem) {
         assertThatThrownBy(() -> run("lin-kv", "lin-kv", Optional.of(schedule)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(problem);

@@ -2,13 +2,14 @@ package dev.gyre.maelstrom.simulate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.core.simulation.Operators;
 import dev.gyre.core.Event;
 import dev.gyre.core.checker.Validity;
 import dev.gyre.core.checker.elle.ConsistencyModel;
 import dev.gyre.core.nemesis.Faults;
+import dev.gyre.core.search.Program;
 import dev.gyre.core.search.World;
 import dev.gyre.core.simulation.Latency;
+import dev.gyre.core.simulation.Operators;
 import dev.gyre.core.simulation.RandomStreams;
 import dev.gyre.examples.echo.EchoNode;
 import dev.gyre.examples.gset.GSetNode;
@@ -19,7 +20,6 @@ import dev.gyre.testsupport.Sweep;
 import dev.gyre.workloads.engine.RunObserver;
 import dev.gyre.workloads.engine.RunPlan;
 import dev.gyre.workloads.result.Results;
-import dev.gyre.workloads.simulate.Program;
 import dev.gyre.workloads.simulate.Simulator;
 import dev.gyre.workloads.spec.Topology;
 import dev.gyre.workloads.spec.WorkloadSpec;
@@ -162,7 +162,8 @@ class SimulatorTest {
         });
 
         assertThat(run.result().wrongCall().isEmpty()).isEqualTo(isReplicated);
-        assertThat(Results.ofSweep(run.result(), Optional.empty()).validity() == Validity.VALID).isEqualTo(isReplicated);
+        assertThat(Results.ofSweep(run.result(), Optional.empty()).validity() == Validity.VALID)
+                .isEqualTo(isReplicated);
         assertThat(!wipes.isEmpty()).as("wipes: %s", wipes).isEqualTo(isReplicated);
     }
 

@@ -1,10 +1,10 @@
 package dev.gyre.workloads.engine;
 
-import java.util.function.Predicate;
-import dev.gyre.core.nemesis.FaultTarget;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.nemesis.Agenda;
 import dev.gyre.core.nemesis.ClusterActivity;
+import dev.gyre.core.nemesis.FaultTarget;
+import dev.gyre.core.simulation.Layout;
 import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.SimulatedNode;
@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -137,7 +138,7 @@ public final class NodeLifecycle implements FaultTarget, Rescaler.Target {
     private void init(String node, Runnable next) {
         var request = Json.body("init").put("node_id", node);
         var ids = request.putArray("node_ids");
-        layout.clusterOf(node).forEach(ids::add);
+        layout.peersOf(node).forEach(ids::add);
         askOnce(node, request, NodeLifecycle::checkInit, next);
     }
 

@@ -1,7 +1,7 @@
 package dev.gyre.workloads.engine;
 
 import dev.gyre.core.nemesis.Agenda;
-import dev.gyre.workloads.engine.FaultAndRequestSchedule.Request;
+import dev.gyre.workloads.engine.Script.Request;
 import dev.gyre.workloads.spec.MalformedReply;
 import dev.gyre.workloads.spec.StoredHistoryEvent;
 import dev.gyre.workloads.spec.WorkloadSpec;
@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 
-/** Starts the operations of a {@link FaultAndRequestSchedule}, each at its time. A worker that is still busy then begins it as soon as it is idle. */
+/** Starts the operations of a {@link Script}, each at its time. A worker that is still busy then begins it as soon as it is idle. */
 final class ReplayOperationScheduler<I, O> implements OperationScheduler {
     private final Agenda agenda;
     private final List<ClientWorker<I, ?>> workers;

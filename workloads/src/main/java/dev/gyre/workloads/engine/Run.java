@@ -1,11 +1,12 @@
 package dev.gyre.workloads.engine;
 
-import dev.gyre.core.simulation.Operators;
 import dev.gyre.core.audit.Resource;
 import dev.gyre.core.harness.RecoveryCheck;
 import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.nemesis.Nemesis;
 import dev.gyre.core.search.World;
+import dev.gyre.core.simulation.Layout;
+import dev.gyre.core.simulation.Operators;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.workloads.operator.AdminRequests;
@@ -43,6 +44,7 @@ public final class Run<I, O> {
     private static final long OPERATOR_POLL_NANOS = 100_000_000L;
 
     private final RunPlan plan;
+    private final Layout layout;
     private final ClusterHost host;
     private final WorkloadSpec<I, O> workload;
     private final Timeline timeline;
@@ -59,7 +61,7 @@ public final class Run<I, O> {
     private final Operators operators;
     private Phase phase;
     private Runnable whenFreed = () -> {};
-    private Optional<FaultAndRequestSchedule> schedule = Optional.empty();
+    private Optional<Script> schedule = Optional.empty();
     private long workingFromNanos;
     private boolean hadMajority = true;
     private Optional<RecoveryCheck.Violation> stall = Optional.empty();
@@ -84,12 +86,8 @@ public final class Run<I, O> {
             traffic.counts().leaveOutServers();
         }
         network = new SimulatedNetwork(timeline, plan.latency(), plan.random().dice("latency"), traffic);
-        var layout = plan.layout();
-        layout.nodes().forEach(network::nameNode);
-        layout.stubs().forEach(network::nameStub);
-        if (layout.hasRoles()) {
-            network.treatAsRemote(letter -> layout.isRemote(letter.src(), letter.dest()), layout::isDeclared);
-        }
+        layout = plan.layout();
+        layout.configure(network);
         problems = new Problems(observer::note);
         recorder = new HistoryRecorder<>(timeline, workload, observer::event);
         nodes = new Nodes(layout, host, timeline, network, problems, this::abort);
@@ -110,10 +108,10 @@ public final class Run<I, O> {
     }
 
     /**
-     * Makes the run follow a schedule instead of drawing faults and operations from its seed. Call before
+     * Makes the run follow the faults and operations of a script instead of drawing them from its seed. Call before
      * {@link #start}.
      */
-    public void follow(FaultAndRequestSchedule given) {
+    public void follow(Script given) {
         schedule = Optional.of(given);
     }
 
@@ -122,17 +120,14 @@ public final class Run<I, O> {
         traffic.addListener(listener);
     }
 
-    /** Returns the faults and requests that occurred. Call after the run is done. */
-    public FaultAndRequestSchedule schedule() {
+    /** Returns the script that repeats this run. Call after the run is done. */
+    public Script script() {
         var load = plan.load();
-        return new FaultAndRequestSchedule(
-                nemesis.strikes(),
-                FaultAndRequestSchedule.requests(
-                        recorder.events(),
-                        load.workers(),
-                        cluster.agenda(),
-                        workingFromNanos,
-                        workingFromNanos + load.timeLimitNanos()));
+        long limitNanos = load.timeLimitNanos();
+        var requests = Script.requestsOf(
+                recorder.events(), load.workers(), cluster.agenda(), workingFromNanos, workingFromNanos + limitNanos);
+        return new Script(
+                plan.nodes(), load.workers(), limitNanos, plan.faults().rescales(), nemesis.strikes(), requests);
     }
 
     /** Starts the nodes, and with them the run. */
@@ -212,10 +207,7 @@ public final class Run<I, O> {
                                 .flatMap(given -> given.faults().stream())
                                 .anyMatch(strike -> strike.fault().equals(fault)))
                 .toList();
-        var layout = plan.layout();
-        var roles = layout.clusters().stream()
-                .filter(role -> !needed.isEmpty() && !layout.stubs().containsAll(role))
-                .toList();
+        var roles = layout.administrable(needed);
         var asked = new NodeLifecycle.Countdown(roles.size(), () -> {
             if (needed.isEmpty() || !operators.isEmpty()) {
                 greet();
@@ -335,7 +327,8 @@ public final class Run<I, O> {
         nemesis.stop();
         cluster.restartAll(() -> rescaler.stop(() -> {
             operators.windUp();
-            long limitNanos = plan.conditions().recoveryLimit().toNanos() + cluster.agenda().backoffNanos();
+            long limitNanos = plan.conditions().recoveryLimit().toNanos()
+                    + cluster.agenda().backoffNanos();
             awaitOperators(timeline.nowNanos() + limitNanos, () -> extendOrRecover(operations));
         }));
     }
@@ -357,7 +350,8 @@ public final class Run<I, O> {
     }
 
     private void extendOrRecover(OperationScheduler operations) {
-        boolean mayExtend = plan.conditions().isStandalone() && schedule.isEmpty() && hasFaults() && isRecoveryChecked();
+        boolean mayExtend =
+                plan.conditions().isStandalone() && schedule.isEmpty() && hasFaults() && isRecoveryChecked();
         if (mayExtend && hasUnservedFunction()) {
             observer.note("a kind of operation has not succeeded yet, so the workers continue without faults");
             extend(operations, timeline.nowNanos());

@@ -4,6 +4,7 @@ import dev.gyre.core.harness.RecoveryCheck;
 import dev.gyre.core.host.Application;
 import dev.gyre.core.nemesis.FaultType;
 import dev.gyre.core.simulation.Latency;
+import dev.gyre.core.simulation.Layout;
 import dev.gyre.core.simulation.RandomStreams;
 import dev.gyre.workloads.operator.Rescaler;
 import java.time.Duration;
@@ -61,7 +62,7 @@ public record RunPlan(
 
     /** Returns the nodes of all roles. */
     public Layout layout() {
-        return new Layout(nodes, application);
+        return Layout.of(nodes, application);
     }
 
     /**

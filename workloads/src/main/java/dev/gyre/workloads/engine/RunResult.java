@@ -60,6 +60,7 @@ public record RunResult<I, O>(
 
     /** Returns the explanation if the run was aborted because the test names a fault that its nodes do not support. */
     public Optional<String> wrongCall() {
-        return failure.filter(it -> it.kind() == RunFailure.Kind.UNSUPPORTED_FAULT).map(RunFailure::sentence);
+        return failure.filter(it -> it.kind() == RunFailure.Kind.UNSUPPORTED_FAULT)
+                .map(RunFailure::sentence);
     }
 }

@@ -66,7 +66,8 @@ final class Findings {
     /** Adds a doubt if members were to be removed but none ever was, so that the membership was not tested. */
     void addRemovals(long requested, long committed) {
         if (requested > 0 && committed == 0) {
-            doubts.add("No change of membership was committed, because the nodes refused each removal until its fault ended.");
+            doubts.add(
+                    "No change of membership was committed, because the nodes refused each removal until its fault ended.");
         }
     }
 

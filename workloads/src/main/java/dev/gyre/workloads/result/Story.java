@@ -1,9 +1,9 @@
 package dev.gyre.workloads.result;
 
-import dev.gyre.core.explain.Blame;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.checker.internal.References;
+import dev.gyre.core.explain.Blame;
 import dev.gyre.core.history.Operation;
 import dev.gyre.workloads.engine.HistoryEvent;
 import dev.gyre.workloads.engine.RunResult;

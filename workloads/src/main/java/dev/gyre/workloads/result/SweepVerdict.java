@@ -1,12 +1,13 @@
 package dev.gyre.workloads.result;
 
-import dev.gyre.workloads.simulate.Simulator;
-import dev.gyre.core.search.SweepTotals;
-import dev.gyre.core.search.Sweep;
 import dev.gyre.core.audit.FindingRules;
 import dev.gyre.core.checker.Validity;
+import dev.gyre.core.nemesis.Faults;
+import dev.gyre.core.search.Sweep;
+import dev.gyre.core.search.SweepTotals;
 import dev.gyre.workloads.engine.RunResult;
 import dev.gyre.workloads.operator.Rescaler.Ending;
+import dev.gyre.workloads.simulate.Simulator;
 import dev.gyre.workloads.text.Phrases;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
@@ -60,7 +61,7 @@ public final class SweepVerdict {
     /** Adds a seed that is not invalid. */
     public void add(Sweep.Seed<?> seed, Simulator.Simulated<?, ?> simulated, Results results) {
         var run = simulated.result();
-        var one = simulated.totals();
+        var one = simulated.log().totals();
         count(run, one);
         totals.add(seed, one, simulated.observations());
         if (run.hadMajority()) {
@@ -68,23 +69,25 @@ public final class SweepVerdict {
         }
         requestedFaults.addAll(run.faults().requested());
         faultFree = faultFree.plus(FaultFreeOutcomeCounts.of(run));
-        simulatedSeconds += simulated.nanos() / NANOS_PER_SECOND;
+        simulatedSeconds += simulated.log().timeline().nowNanos() / NANOS_PER_SECOND;
         for (var figure : Figure.values()) {
             figure.in(results.map())
                     .ifPresent(value -> figures.computeIfAbsent(figure, absent -> new DoubleSummaryStatistics())
                             .accept(value));
         }
         if (results.validity() == Validity.UNKNOWN && inconclusive++ == 0) {
-            firstDoubt = Optional.of("Seed " + seed.number() + ": " + results.sentences().getFirst());
+            firstDoubt = Optional.of(
+                    "Seed " + seed.number() + ": " + results.sentences().getFirst());
         }
-        firstDifference = firstDifference.or(() -> seed.difference()
-                .map(text -> notDeterministic(seed.number()) + "\nThe first difference: " + text));
+        firstDifference = firstDifference.or(() ->
+                seed.difference().map(text -> notDeterministic(seed.number()) + "\nThe first difference: " + text));
     }
 
     private static <I, O> void count(RunResult<I, O> run, SweepTotals one) {
-        run.history().forEach(operation -> one.answered(run.workload().function(operation.input()), operation.outcome()));
+        run.history()
+                .forEach(operation -> one.answered(run.workload().function(operation.input()), operation.outcome()));
         run.faults().byKind().forEach((fault, count) -> {
-            one.injected(fault, count);
+            one.injected(fault, fault.equals(Faults.FAULT_POINTS) ? 0 : count); // these were counted when they fired
             if (RequestOutcomeCounts.KINDS.contains(fault)) {
                 one.committed(fault, RequestOutcomeCounts.ended(fault, Ending.COMMITTED, run.events()));
             }
@@ -151,7 +154,9 @@ public final class SweepVerdict {
                             + Phrases.count(seeds, "seed") + ". Either the node never does this, or the test needs"
                             + " more --seeds, a longer --time-limit or other faults."));
         }
-        totals.observations().objections(findingRules).forEach(reason -> findings.add(Validity.INVALID, List.of(reason)));
+        totals.observations()
+                .objections(findingRules)
+                .forEach(reason -> findings.add(Validity.INVALID, List.of(reason)));
         firstDifference.ifPresent(difference -> findings.add(Validity.UNKNOWN, List.of(difference)));
         if (totals.operations().isEmpty()) {
             findings.add(Validity.UNKNOWN, List.of("No operation was made. Raise --rate or --time-limit."));
@@ -159,8 +164,11 @@ public final class SweepVerdict {
         if (2 * inconclusive > seeds) {
             findings.add(Validity.UNKNOWN, List.of("Most seeds were inconclusive. " + firstDoubt.orElseThrow()));
         }
-        var idle = totals.faults().stream().filter(fault -> totals.injectionsOf(fault) == 0).toList();
-        findings.addNeverInjected(idle.stream().filter(requestedFaults::contains).toList());
+        var idle = totals.faults().stream()
+                .filter(fault -> totals.injectionsOf(fault) == 0)
+                .toList();
+        findings.addNeverInjected(
+                idle.stream().filter(requestedFaults::contains).toList());
         if (requestedFaults.isEmpty() && !idle.isEmpty() && idle.equals(totals.faults())) {
             findings.add(
                     Validity.UNKNOWN,

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.nemesis.ScheduledFault;
-import dev.gyre.workloads.engine.FaultAndRequestSchedule;
-import dev.gyre.workloads.engine.FaultAndRequestSchedule.Request;
+import dev.gyre.workloads.engine.Script;
+import dev.gyre.workloads.engine.Script.Request;
 import dev.gyre.workloads.json.Json;
 import dev.gyre.workloads.text.Phrases;
 import java.util.ArrayList;
@@ -31,13 +31,9 @@ public final class ScriptFile {
         var opening = Json.write(head);
         return opening.substring(0, opening.length() - 1)
                 + ",\n\"faults\": ["
-                + lines(script.schedule().faults().stream()
-                        .map(ScriptFile::fault)
-                        .toList())
+                + lines(script.faults().stream().map(ScriptFile::fault).toList())
                 + "],\n\"operations\": ["
-                + lines(script.schedule().requests().stream()
-                        .map(ScriptFile::request)
-                        .toList())
+                + lines(script.requests().stream().map(ScriptFile::request).toList())
                 + "]}\n";
     }
 
@@ -113,7 +109,8 @@ public final class ScriptFile {
                 index(script, "workers"),
                 number(script, "time-limit"),
                 script.path("rescales").asBoolean(),
-                new FaultAndRequestSchedule(faults, requests));
+                faults,
+                requests);
     }
 
     private static void requireOnly(JsonNode object, String... fields) {

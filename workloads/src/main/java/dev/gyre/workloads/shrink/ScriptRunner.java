@@ -1,28 +1,30 @@
 package dev.gyre.workloads.shrink;
 
-import dev.gyre.core.nemesis.ScheduledFault;
-import java.util.function.UnaryOperator;
-import dev.gyre.workloads.engine.HistoryEvent;
-import dev.gyre.workloads.result.Story;
-import dev.gyre.core.explain.Blame;
-import dev.gyre.core.search.FailedRun;
 import dev.gyre.core.checker.Validity;
+import dev.gyre.core.explain.Blame;
 import dev.gyre.core.explain.Rerun;
+import dev.gyre.core.nemesis.ScheduledFault;
 import dev.gyre.core.search.Coverage;
+import dev.gyre.core.search.FailedRun;
+import dev.gyre.core.search.Program;
 import dev.gyre.core.search.ScriptedTrial;
+import dev.gyre.core.simulation.RunLog;
 import dev.gyre.core.simulation.Transcript;
+import dev.gyre.workloads.engine.HistoryEvent;
 import dev.gyre.workloads.engine.RunObserver;
 import dev.gyre.workloads.engine.RunPlan;
 import dev.gyre.workloads.engine.RunResult;
+import dev.gyre.workloads.engine.Script;
 import dev.gyre.workloads.result.Availability;
 import dev.gyre.workloads.result.Results;
-import dev.gyre.workloads.simulate.Program;
+import dev.gyre.workloads.result.Story;
 import dev.gyre.workloads.simulate.RecordingObserver;
 import dev.gyre.workloads.simulate.Simulator;
 import dev.gyre.workloads.spec.Workloads;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
 
 /**
  * Simulates one test, defined by its program, workload and seed, with any {@link Script}.
@@ -57,12 +59,16 @@ public record ScriptRunner(
         return new ScriptRunner(plan, workload, options, program, availability, handler);
     }
 
-    /** A finished run, its verdict, and the script that repeats it. */
-    public record Outcome(Simulator.Simulated<?, ?> simulated, Results results, Script script)
-            implements ScriptedTrial<Script> {
+    /** A finished run and its verdict. */
+    public record Outcome(Simulator.Simulated<?, ?> simulated, Results results) implements ScriptedTrial<Script> {
         /** Returns everything that the run recorded. */
         public RunResult<?, ?> run() {
             return simulated.result();
+        }
+
+        @Override
+        public Script script() {
+            return simulated.script();
         }
 
         @Override
@@ -72,12 +78,12 @@ public record ScriptRunner(
 
         @Override
         public Optional<Transcript> transcript() {
-            return simulated.transcript();
+            return simulated.log().transcript();
         }
 
         @Override
         public List<Coverage.Reached> reached() {
-            return simulated.reached();
+            return simulated.log().reached();
         }
 
         @Override
@@ -87,7 +93,7 @@ public record ScriptRunner(
 
         @Override
         public List<Long> strikeNanos() {
-            var kinds = script.faults().stream().map(ScheduledFault::fault).toList();
+            var kinds = script().faults().stream().map(ScheduledFault::fault).toList();
             return run().events().stream()
                     .filter(event -> event.isNemesis() && event.startsFault() && kinds.contains(event.fault()))
                     .map(HistoryEvent::atNanos)
@@ -111,7 +117,7 @@ public record ScriptRunner(
 
         @Override
         public List<UnaryOperator<Script>> guesses() {
-            return script.prefixes();
+            return script().prefixes();
         }
     }
 
@@ -126,8 +132,7 @@ public record ScriptRunner(
 
     /** Like {@link #run(Optional)}, with an observer. */
     public Outcome run(Optional<Script> script, RunObserver observer) {
-        var subject = script.map(this::following).orElse(this);
-        return subject.check(subject.simulate(script, observer, false, false, Optional.empty(), Long.MAX_VALUE));
+        return simulate(script, observer, RunLog.plain(), Long.MAX_VALUE);
     }
 
     /** Returns a run of this runner in the form that can be shrunk and explained. */
@@ -136,17 +141,22 @@ public record ScriptRunner(
     }
 
     private Outcome repeat(Optional<Script> script, Optional<Rerun> rerun, long stepsMax) {
-        var subject = script.map(this::following).orElse(this);
+        var varied = plan.withRandom(rerun.map(plan.random()::varying).orElse(plan.random()));
         var recording = rerun.flatMap(Rerun::recorder).map(RecordingObserver::new);
         var observer = recording.isPresent() ? recording.get() : new RunObserver() {};
-        var outcome = subject.check(subject.simulate(script, observer, false, false, rerun, stepsMax));
+        var outcome = new ScriptRunner(varied, workload, options, program, availability, onExit)
+                .simulate(script, observer, rerun.map(RunLog::of).orElseGet(RunLog::plain), stepsMax);
         recording.ifPresent(it -> it.ended(outcome.run()));
         return outcome;
     }
 
     /** Runs the seed, and keeps a transcript for comparison or its features for a search if asked to. */
     public Outcome runSeed(boolean transcribes, boolean learns, RunObserver observer) {
-        return check(simulate(Optional.empty(), observer, transcribes, learns, Optional.empty(), Long.MAX_VALUE));
+        var log = transcribes ? RunLog.transcribed() : RunLog.plain();
+        if (learns && plan.faults().guidance() != RunPlan.Guidance.NONE) {
+            log.cover(plan.random().lineage(), plan.load().timeLimitNanos());
+        }
+        return simulate(Optional.empty(), observer, log, Long.MAX_VALUE);
     }
 
     /** Runs the seed with a transcript. */
@@ -154,27 +164,15 @@ public record ScriptRunner(
         return runSeed(true, false, new RunObserver() {});
     }
 
-    private Simulator.Simulated<?, ?> simulate(
-            Optional<Script> script,
-            RunObserver observer,
-            boolean transcribes,
-            boolean learns,
-            Optional<Rerun> rerun,
-            long stepsMax) {
-        var controls = new Simulator.Controls(
-                script.map(Script::schedule),
-                transcribes,
-                learns,
-                aborted -> onExit.applyAsInt(check(aborted)),
-                rerun,
-                stepsMax);
-        var varied = plan.withRandom(rerun.map(plan.random()::varying).orElse(plan.random()));
-        return Simulator.run(
-                varied, controls, Workloads.create(workload, options).orElseThrow(), program, observer);
+    private Outcome simulate(Optional<Script> script, RunObserver observer, RunLog log, long stepsMax) {
+        var fitted = script.map(this::following).orElse(this);
+        var controls = new Simulator.Controls(script, log, aborted -> onExit.applyAsInt(check(aborted)), stepsMax);
+        var spec = Workloads.create(workload, fitted.options).orElseThrow();
+        return check(Simulator.run(fitted.plan, controls, spec, program, observer));
     }
 
     private Outcome check(Simulator.Simulated<?, ?> run) {
-        return new Outcome(run, Results.ofSweep(run.result(), availability), Script.of(plan, run.schedule()));
+        return new Outcome(run, Results.ofSweep(run.result(), availability));
     }
 
     /** Returns this runner with the nodes, workers and duration of a script. */

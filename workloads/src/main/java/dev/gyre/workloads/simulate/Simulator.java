@@ -2,22 +2,19 @@ package dev.gyre.workloads.simulate;
 
 import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.audit.Observations;
-import dev.gyre.core.explain.Rerun;
-import dev.gyre.core.search.Coverage;
+import dev.gyre.core.search.Program;
 import dev.gyre.core.simulation.ExitGuard;
 import dev.gyre.core.simulation.NodeOutput;
-import dev.gyre.core.simulation.ReplicaComparison;
+import dev.gyre.core.simulation.RunLog;
 import dev.gyre.core.simulation.SimulatedNetwork;
-import dev.gyre.core.search.SweepTotals;
 import dev.gyre.core.simulation.StepBudget;
 import dev.gyre.core.simulation.Timeline;
-import dev.gyre.core.simulation.Transcript;
-import dev.gyre.workloads.engine.FaultAndRequestSchedule;
 import dev.gyre.workloads.engine.Run;
 import dev.gyre.workloads.engine.RunFailure;
 import dev.gyre.workloads.engine.RunObserver;
 import dev.gyre.workloads.engine.RunPlan;
 import dev.gyre.workloads.engine.RunResult;
+import dev.gyre.workloads.engine.Script;
 import dev.gyre.workloads.spec.WorkloadSpec;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,100 +32,58 @@ public final class Simulator {
      * A finished simulated run.
      *
      * @param result everything that the run recorded
-     * @param nanos the virtual time that it took
      * @param steps the number of its steps, which is a measure of its cost
      * @param traceHash a hash of all its events, which depends only on the seed
-     * @param schedule the faults and requests that occurred
-     * @param totals has the {@code sometimes} assertions of its nodes
+     * @param script the script that repeats it
      * @param observations its findings, its checks, and the faults that took effect
-     * @param transcript its messages with their payloads, if they were asked for
      * @param thrown the first exception of a node, or the invariant that broke
-     * @param reached its features, if they were asked for and the run is guided
      */
     public record Simulated<I, O>(
             RunResult<I, O> result,
-            long nanos,
             long steps,
             long traceHash,
-            FaultAndRequestSchedule schedule,
-            SweepTotals totals,
+            Script script,
+            RunLog log,
             Observations observations,
-            Optional<Transcript> transcript,
-            Optional<Throwable> thrown,
-            List<Coverage.Reached> reached) {}
+            Optional<Throwable> thrown) {}
 
     /**
      * The options of a run.
      *
-     * @param schedule the faults and operations, or empty to draw them from the plan's seed
-     * @param transcribes whether to keep a transcript, for comparison with another run
-     * @param learns whether to find the features of the run, for a search
+     * @param script the faults and operations, or empty to draw them from the plan's seed
+     * @param log a new log, which decides what is recorded
      * @param onExit called during the shutdown of the JVM with the aborted run in which a node called
      *     {@link System#exit}; returns the exit code
-     * @param rerun the purpose of the run, if it repeats a failed one
      * @param stepsMax the number of steps after which the run is aborted
      */
-    public record Controls(
-            Optional<FaultAndRequestSchedule> schedule,
-            boolean transcribes,
-            boolean learns,
-            ToIntFunction<Simulated<?, ?>> onExit,
-            Optional<Rerun> rerun,
-            long stepsMax) {}
+    public record Controls(Optional<Script> script, RunLog log, ToIntFunction<Simulated<?, ?>> onExit, long stepsMax) {}
 
-    /** Runs a plan to its end. */
+    /** Runs what the seed of a plan draws. */
     public static <I, O> Simulated<I, O> run(
             RunPlan plan, WorkloadSpec<I, O> workload, Program<?, ?> program, RunObserver observer) {
-        return run(plan, Optional.empty(), workload, program, observer);
-    }
-
-    /**
-     * Runs a plan to its end, with given faults and operations.
-     *
-     * @param schedule empty to draw them from the plan's seed
-     * @throws IllegalArgumentException if the schedule does not fit the plan or the workload; the message says where
-     */
-    public static <I, O> Simulated<I, O> run(
-            RunPlan plan,
-            Optional<FaultAndRequestSchedule> schedule,
-            WorkloadSpec<I, O> workload,
-            Program<?, ?> program,
-            RunObserver observer) {
-        return run(
-                plan,
-                new Controls(schedule, false, false, aborted -> 1, Optional.empty(), Long.MAX_VALUE),
-                workload,
-                program,
-                observer);
+        var controls = new Controls(Optional.empty(), RunLog.plain(), aborted -> 1, Long.MAX_VALUE);
+        return run(plan, controls, workload, program, observer);
     }
 
     /**
      * Runs a plan to its end. What the nodes log or print goes to the observer.
      *
-     * @throws IllegalArgumentException if the schedule does not fit the plan or the workload; the message says where
+     * @throws IllegalArgumentException if the script does not fit the plan or the workload; the message says where
      */
     public static <I, O> Simulated<I, O> run(
             RunPlan plan, Controls controls, WorkloadSpec<I, O> workload, Program<?, ?> program, RunObserver observer) {
-        program.beforeEachRun().accept(plan.random().seed());
-        var timeline = new Timeline();
-        timeline.audit().follow(program.findingRules());
-        var transcript = controls.transcribes ? Optional.of(new Transcript(timeline)) : Optional.<Transcript>empty();
-        Supplier<ReplicaComparison> replicas =
-                () -> transcript.map(ReplicaComparison::new).orElseGet(ReplicaComparison::new);
+        long seed = plan.random().seed();
+        program.beforeEachRun().accept(seed);
+        var log = controls.log.withoutTrace();
+        var timeline = log.timeline();
+        var listeners = log.start();
         var timed = plan.withRandom(plan.random().on(timeline));
-        var host = new SimulatedClusterHost(program, timed, timeline, replicas);
+        var host = new SimulatedClusterHost(program, timed, log);
         var budget = new StepBudget(timeline, program.stepBudget());
         var run = new Run<>(timed, workload, timeline, host, observer);
-        controls.schedule.ifPresent(run::follow);
+        controls.script.ifPresent(run::follow);
         run.addListener(budget);
-        var coverage =
-                new Coverage(timeline, plan.random().lineage(), plan.load().timeLimitNanos());
-        if (controls.learns && plan.faults().guidance() != RunPlan.Guidance.NONE) {
-            run.addListener(coverage);
-            host.watchSteps(coverage::stepped);
-        }
-        controls.rerun.flatMap(timeline::host).ifPresent(run::addListener);
-        transcript.ifPresent(run::addListener);
+        listeners.forEach(run::addListener);
         host.connect(run::accept, run::abort);
         run.onInvalidReply((node, sentence) -> timeline.audit()
                 .report(SimulationProblem.MESSAGE_MALFORMED.problem(sentence), node, true, null)
@@ -136,15 +91,12 @@ public final class Simulator {
         var steps = new AtomicLong();
         Supplier<Simulated<I, O>> result = () -> new Simulated<>(
                 run.result(),
-                timeline.nowNanos(),
                 steps.get(),
                 run.traceHash(),
-                run.schedule(),
-                host.totals(),
-                timeline.audit().finish(plan.random().seed()),
-                transcript,
-                host.thrown(),
-                coverage.reached());
+                run.script(),
+                log,
+                timeline.audit().finish(seed),
+                host.thrown());
 
         var output = NodeOutput.capture(timeline, line -> observer.log(line.atNanos(), line.node(), line.text()));
         var guard = ExitGuard.open(timeline, exit -> {

@@ -1,15 +1,14 @@
 package dev.gyre.workloads.sweep;
 
-import java.util.stream.Stream;
-import dev.gyre.core.simulation.Operators;
 import dev.gyre.core.checker.elle.ConsistencyModel;
 import dev.gyre.core.host.Application;
 import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.search.FaultSelection;
 import dev.gyre.core.search.World;
 import dev.gyre.core.simulation.Latency;
+import dev.gyre.core.simulation.Layout;
+import dev.gyre.core.simulation.Operators;
 import dev.gyre.core.simulation.RandomStreams;
-import dev.gyre.workloads.engine.Layout;
 import dev.gyre.workloads.engine.RunPlan;
 import dev.gyre.workloads.operator.Rescaler;
 import dev.gyre.workloads.result.Availability;
@@ -23,6 +22,7 @@ import java.util.Set;
 import java.util.function.IntUnaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A test as its user has specified it, by flags or in Java. Whatever it leaves open comes from a {@link World}.
@@ -56,15 +56,17 @@ public record TestSpec(String workload, Cluster cluster, Load load, Checks check
         /** Rejects rescales in an application, because any node may be asked for one. */
         public Cluster {
             if (application.isPresent() && faults.names().contains(Rescaler.NAME)) {
-                throw new IllegalArgumentException("the fault " + Rescaler.NAME
-                        + " acts on one cluster, and not on an application; remove it, or test that role's service alone");
+                throw new IllegalArgumentException(
+                        "the fault " + Rescaler.NAME
+                                + " acts on one cluster, and not on an application; remove it, or test that role's service alone");
             }
         }
 
         /** Returns the number of nodes in the largest role, unless each seed draws it. */
         public Optional<Integer> largestRole() {
-            return nodes.flatMap(ids -> new Layout(ids, application)
-                    .clusters().stream().map(List::size).max(Integer::compare));
+            return nodes.flatMap(ids -> Layout.of(ids, application).clusters().stream()
+                    .map(List::size)
+                    .max(Integer::compare));
         }
     }
 

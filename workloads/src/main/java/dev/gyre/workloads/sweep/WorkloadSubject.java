@@ -1,22 +1,21 @@
 package dev.gyre.workloads.sweep;
 
-import java.util.function.Consumer;
-import dev.gyre.core.search.SweepTotals;
-import dev.gyre.workloads.result.Story;
 import dev.gyre.core.checker.Validity;
 import dev.gyre.core.explain.ConsoleReport;
 import dev.gyre.core.explain.Reporting;
 import dev.gyre.core.harness.ShrinkBudget;
 import dev.gyre.core.search.ClusterSpec;
 import dev.gyre.core.search.PassReport;
+import dev.gyre.core.search.Program;
 import dev.gyre.core.search.Subject;
 import dev.gyre.core.search.Sweep;
+import dev.gyre.core.search.SweepTotals;
 import dev.gyre.core.simulation.SimulationFailure;
 import dev.gyre.workloads.engine.RunObserver;
+import dev.gyre.workloads.result.Story;
 import dev.gyre.workloads.result.SweepVerdict;
 import dev.gyre.workloads.shrink.ScriptRunner;
 import dev.gyre.workloads.shrink.ScriptRunner.Outcome;
-import dev.gyre.workloads.simulate.Program;
 import dev.gyre.workloads.text.Phrases;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -24,6 +23,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /** Runs a workload for a {@code Simulation}. Not thread-safe. */
@@ -36,17 +36,10 @@ public final class WorkloadSubject implements Subject<Outcome> {
     private final PassReport report;
 
     /** Creates the subject of one sweep. */
-    public <M, S> WorkloadSubject(TestSpec spec, ClusterSpec<M, S> cluster) {
+    public WorkloadSubject(TestSpec spec, ClusterSpec cluster) {
         this.spec = spec;
-        this.program = new Program<>(
-                cluster.payloads(),
-                cluster.factory(),
-                cluster.arguments(),
-                cluster.invariants(),
-                cluster.stepBudget(),
-                cluster.findingRules(),
-                cluster.beforeEachRun());
-        this.summary = new SweepVerdict(cluster.findingRules());
+        this.program = cluster.program();
+        this.summary = new SweepVerdict(program.findingRules());
         this.onSummary = cluster.onSummary();
         this.report = cluster.report();
         this.replayCommand = cluster.replayCommand();
@@ -108,7 +101,8 @@ public final class WorkloadSubject implements Subject<Outcome> {
         sentences.addAll(PassReport.section(outcome.simulated().observations().findingLines(false)));
         var verdict = String.join("\n", sentences);
         var lines = new ArrayList<>(List.of("seed " + seed + " fails", verdict, ""));
-        shrunk.ifPresent(it -> lines.add(outcome.script().describeShrinking(failed.trial().script()) + ":"));
+        shrunk.ifPresent(it ->
+                lines.add(outcome.script().describeShrinking(failed.trial().script()) + ":"));
         var explanation = reporting.explain(shrunk.orElse(whole));
         if (explanation.isPresent()) {
             lines.addAll(ConsoleReport.lines(explanation.get()));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
 import dev.gyre.core.simulation.Latency;
+import dev.gyre.core.simulation.Layout;
 import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.RandomStreams;
 import dev.gyre.core.simulation.SimulatedNetwork;

@@ -8,16 +8,16 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
-import java.util.ArrayList;
-import dev.gyre.core.simulation.Operators;
-import dev.gyre.core.nemesis.Faults;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.nemesis.Agenda;
 import dev.gyre.core.nemesis.FaultTarget;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.nemesis.FaultType;
+import dev.gyre.core.nemesis.Faults;
+import dev.gyre.core.simulation.Operators;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.workloads.json.Json;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -56,7 +56,8 @@ class AdminRequestsTest {
     }
 
     private FaultType fault(String name) {
-        var operators = new Operators(cluster, action -> {}, step -> changes.add(step.fault() + " " + step.description()));
+        var operators =
+                new Operators(cluster, action -> {}, step -> changes.add(step.fault() + " " + step.description()));
         operators.add(NODES, access);
         return operators.bind(Operators.named(name));
     }
@@ -112,7 +113,8 @@ class AdminRequestsTest {
         passTime();
         assertThat(requests).isEmpty();
         assertThat(changes)
-                .containsExactly("remove-member n0", "remove-member committed", "add-member n0", "add-member committed");
+                .containsExactly(
+                        "remove-member n0", "remove-member committed", "add-member n0", "add-member committed");
     }
 
     @Test

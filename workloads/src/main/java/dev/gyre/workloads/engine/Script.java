@@ -1,28 +1,35 @@
-package dev.gyre.workloads.shrink;
+package dev.gyre.workloads.engine;
 
-import java.util.function.LongPredicate;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gyre.core.nemesis.Agenda;
 import dev.gyre.core.nemesis.ScheduledFault;
 import dev.gyre.core.search.Shrinkable;
-import dev.gyre.workloads.engine.FaultAndRequestSchedule;
-import dev.gyre.workloads.engine.FaultAndRequestSchedule.Request;
-import dev.gyre.workloads.engine.RunPlan;
 import dev.gyre.workloads.operator.Rescaler;
 import dev.gyre.workloads.text.Phrases;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 
 /**
- * The parts of a simulated run that shrinking can remove. A script and a seed determine a run.
+ * The parts of a simulated run that shrinking can remove. A script and a seed determine a run. Times count from the moment at
+ * which clients may start. Final reads are not included, because they follow from the rest.
  *
  * @param nodes the node ids, in order; at least one. Worker {@code i} talks to node {@code i} modulo their number.
  * @param workers the number of concurrent workers, at least 1
  * @param timeLimitNanos how long the workers run
  * @param rescales whether nodes are asked to rescale their job
- * @param schedule the faults and the client requests
+ * @param faults the faults, in time order
+ * @param requests the requests, in time order
  */
 public record Script(
-        List<String> nodes, int workers, long timeLimitNanos, boolean rescales, FaultAndRequestSchedule schedule)
+        List<String> nodes,
+        int workers,
+        long timeLimitNanos,
+        boolean rescales,
+        List<ScheduledFault> faults,
+        List<Request> requests)
         implements Shrinkable<Script> {
     /** The length to which irrelevant pauses are shortened: usually enough for messages between nodes to arrive. */
     private static final long PAUSE_NANOS = 1_000_000;
@@ -36,6 +43,8 @@ public record Script(
     /** Rejects a run without nodes or clients. */
     public Script {
         nodes = List.copyOf(nodes);
+        faults = List.copyOf(faults);
+        requests = List.copyOf(requests);
         if (nodes.isEmpty() || workers < 1 || timeLimitNanos < 0) {
             throw new IllegalArgumentException(
                     "a run needs at least one node, at least one worker and a non-negative time limit, but"
@@ -44,35 +53,66 @@ public record Script(
         }
     }
 
-    /** Returns the script of a run that was drawn from its seed. */
-    static Script of(RunPlan plan, FaultAndRequestSchedule schedule) {
-        var load = plan.load();
-        return new Script(
-                plan.nodes(),
-                load.workers(),
-                load.timeLimitNanos(),
-                plan.faults().rescales(),
-                schedule);
+    /**
+     * A scheduled client operation. If its worker is busy at that time, it is delayed.
+     *
+     * @param atNanos the time of the invocation
+     * @param worker the index of the worker, from 0
+     * @param newClient whether the worker's client is replaced first
+     * @param function the kind of operation, such as {@code write}
+     * @param value the input, as written in histories
+     * @param details the further fields that the workload needs to decode the input
+     */
+    public record Request(
+            long atNanos, int worker, boolean newClient, String function, JsonNode value, ObjectNode details) {
+        /** Returns this request moved to another worker and time. */
+        public Request by(int otherWorker, long nanos) {
+            return new Request(nanos, otherWorker, newClient, function, value, details);
+        }
+    }
+
+    /**
+     * Extracts the requests invoked before {@code untilNanos} from a history, with times relative to {@code fromNanos}.
+     */
+    static List<Request> requestsOf(
+            List<HistoryEvent> events, int workers, Agenda agenda, long fromNanos, long untilNanos) {
+        var requests = new ArrayList<Request>();
+        boolean newClient = false;
+        for (var event : events) {
+            if (event.type() != HistoryEvent.Type.INVOKE || agenda.timeAt(event.atNanos()) >= untilNanos) {
+                continue;
+            }
+            if (event.function().equals(HistoryEvent.CRASH)) {
+                newClient = true;
+                continue;
+            }
+            int worker = Integer.parseInt(event.process()) % workers;
+            requests.add(new Request(
+                    agenda.timeAt(event.atNanos()) - fromNanos,
+                    worker,
+                    newClient,
+                    event.function(),
+                    event.value(),
+                    event.details()));
+            newClient = false;
+        }
+        return requests;
     }
 
     /** Returns the cuts that leave a short prefix, shortest first. A large run has often failed early. */
-    List<UnaryOperator<Script>> prefixes() {
+    public List<UnaryOperator<Script>> prefixes() {
         var cuts = new ArrayList<UnaryOperator<Script>>();
-        for (int count = FIRST_PREFIX; count <= schedule.requests().size() / PREFIX_GROWTH; count *= PREFIX_GROWTH) {
-            long endNanos = schedule.requests().get(count).atNanos();
+        for (int count = FIRST_PREFIX; count <= requests.size() / PREFIX_GROWTH; count *= PREFIX_GROWTH) {
+            long endNanos = requests.get(count).atNanos();
             cuts.add(script -> script.timeLimitNanos > endNanos ? script.until(endNanos) : script);
         }
         return cuts;
     }
 
-    Script with(FaultAndRequestSchedule other) {
-        return new Script(nodes, workers, timeLimitNanos, rescales, other);
-    }
-
     @Override
     public String describeSize() {
         return Phrases.count(nodes.size(), "node") + ", " + Phrases.count(faults().size(), "fault") + " and "
-                + Phrases.count(schedule.requests().size(), "operation");
+                + Phrases.count(requests.size(), "operation");
     }
 
     /** Describes how much smaller this script is than the one from which it was shrunk. */
@@ -86,7 +126,7 @@ public record Script(
                 new Part<Script, String>(
                         script -> script.rescales ? List.of(Rescaler.NAME) : List.of(),
                         (script, none) -> script.withoutRescales()),
-                new Part<Script, Request>(script -> script.schedule.requests(), Script::withRequests));
+                new Part<Script, Request>(Script::requests, Script::withRequests));
     }
 
     @Override
@@ -116,13 +156,8 @@ public record Script(
     }
 
     @Override
-    public List<ScheduledFault> faults() {
-        return schedule.faults();
-    }
-
-    @Override
-    public Script withFaults(List<ScheduledFault> faults) {
-        return with(new FaultAndRequestSchedule(faults, schedule.requests()));
+    public Script withFaults(List<ScheduledFault> others) {
+        return new Script(nodes, workers, timeLimitNanos, rescales, others, requests);
     }
 
     @Override
@@ -130,30 +165,30 @@ public record Script(
         return this; // all faults of a workload are those of the nemesis
     }
 
-    Script withRequests(List<Request> requests) {
-        return with(new FaultAndRequestSchedule(schedule.faults(), requests));
+    private Script withRequests(List<Request> others) {
+        return new Script(nodes, workers, timeLimitNanos, rescales, faults, others);
     }
 
-    Script withoutRescales() {
-        return new Script(nodes, workers, timeLimitNanos, false, schedule);
+    private Script withoutRescales() {
+        return new Script(nodes, workers, timeLimitNanos, false, faults, requests);
     }
 
     /** Returns this script without a node and its workers. Another node must have a worker. */
-    Script without(String node) {
+    private Script without(String node) {
         int count = nodes.size();
         int gone = nodes.indexOf(node);
         var others = new ArrayList<>(nodes);
         others.remove(gone);
-        var requests = schedule.requests().stream()
+        var kept = requests.stream()
                 .filter(request -> request.worker() % count != gone)
                 .map(request -> request.by(moved(request.worker(), gone), request.atNanos()))
                 .toList();
-        var faults = ScheduledFault.withoutNode(faults(), node);
+        var struck = ScheduledFault.withoutNode(faults(), node);
         int left = 0;
         for (int worker = 0; worker < workers; worker++) {
             left += worker % count == gone ? 0 : 1;
         }
-        return new Script(others, left, timeLimitNanos, rescales, new FaultAndRequestSchedule(faults, requests));
+        return new Script(others, left, timeLimitNanos, rescales, struck, kept);
     }
 
     /** Returns the new index of a remaining worker, chosen so that it keeps its node. */
@@ -163,51 +198,46 @@ public record Script(
     }
 
     /** Returns this script with each node's requests made by a single worker. */
-    Script withOneClientPerNode() {
+    private Script withOneClientPerNode() {
         int count = nodes.size();
-        var requests = schedule.requests().stream()
+        var kept = requests.stream()
                 .map(request -> request.by(request.worker() % count, request.atNanos()))
                 .toList();
-        return new Script(nodes, Math.min(workers, count), timeLimitNanos, rescales, schedule).withRequests(requests);
+        return new Script(nodes, Math.min(workers, count), timeLimitNanos, rescales, faults, kept);
     }
 
     @Override
     public Script until(long limitNanos) {
-        var faults = ScheduledFault.until(faults(), limitNanos);
-        var requests = schedule.requests().stream()
+        var struck = ScheduledFault.until(faults(), limitNanos);
+        var kept = requests.stream()
                 .filter(request -> request.atNanos() < limitNanos)
                 .toList();
-        return new Script(nodes, workers, limitNanos, rescales, new FaultAndRequestSchedule(faults, requests));
+        return new Script(nodes, workers, limitNanos, rescales, struck, kept);
     }
 
     /** Returns the distinct times at which a request is made or a fault starts or ends, ascending. */
-    List<Long> moments() {
+    private List<Long> moments() {
         var moments = new ArrayList<Long>();
-        for (var strike : schedule.faults()) {
+        for (var strike : faults) {
             moments.add(strike.fromNanos());
             if (strike.untilNanos() != ScheduledFault.END) {
                 moments.add(strike.untilNanos());
             }
         }
-        schedule.requests().forEach(request -> moments.add(request.atNanos()));
+        requests.forEach(request -> moments.add(request.atNanos()));
         return moments.stream().distinct().sorted().toList();
     }
 
     /** Returns this script with everything from {@code fromNanos} on moved earlier by {@code byNanos}. */
-    Script earlier(long fromNanos, long byNanos) {
-        var faults = schedule.faults().stream()
+    private Script earlier(long fromNanos, long byNanos) {
+        var struck = faults.stream()
                 .map(strike -> strike.at(
                         moved(strike.fromNanos(), fromNanos, byNanos), moved(strike.untilNanos(), fromNanos, byNanos)))
                 .toList();
-        var requests = schedule.requests().stream()
+        var kept = requests.stream()
                 .map(request -> request.by(request.worker(), moved(request.atNanos(), fromNanos, byNanos)))
                 .toList();
-        return new Script(
-                nodes,
-                workers,
-                moved(timeLimitNanos, fromNanos, byNanos),
-                rescales,
-                new FaultAndRequestSchedule(faults, requests));
+        return new Script(nodes, workers, moved(timeLimitNanos, fromNanos, byNanos), rescales, struck, kept);
     }
 
     private static long moved(long nanos, long fromNanos, long byNanos) {

@@ -1,4 +1,4 @@
-package dev.gyre.workloads.simulate;
+package dev.gyre.core.search;
 
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.audit.FindingRules;
@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * The code that simulated nodes run.
+ * The code that simulated nodes run, and the checks of that code. Other roles bring their own services.
  *
  * @param payloads the type of its messages
  * @param factory creates the service of each node; may be called from several threads concurrently
