@@ -41,7 +41,12 @@ public final class Operators {
     private final Consumer<Nemesis.Step> changes;
     private final List<Operator> all = new ArrayList<>();
 
-    /** The way in which an operator reaches the nodes of its cluster. */
+    /**
+     * The way in which an operator reaches the nodes of its cluster.
+     *
+     * @hidden
+     */
+    @Internal
     public interface Access {
         /** Passes the administration of a node to {@code request}, unless the node is out of service. */
         void administer(String node, Consumer<Administration> request);

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class RunLog {
     private final Timeline timeline = new Timeline();
-    private final Trace trace = new Trace(timeline, false);
+    private final Trace trace = new Trace(timeline);
     private final SweepTotals totals = new SweepTotals();
     private final List<Note> operations = new ArrayList<>();
     private final LogTail output = new LogTail();

@@ -31,8 +31,16 @@ public final class SimulatedNodes {
     private final Map<String, ReplicaComparison> replicasByRole = new TreeMap<>();
     private Consumer<SimulatedNode<?, ?>> steps = node -> {};
 
-    /** The settings that only a scenario can change. */
-    record Options(boolean checksReplicas, boolean takesEarlySnapshots, boolean hasServices) {}
+    /**
+     * The settings that only a scenario can change.
+     *
+     * @hidden
+     */
+    @Internal
+    public record Options(boolean checksReplicas, boolean takesEarlySnapshots, boolean hasServices) {
+        /** The settings of a workload. */
+        public static final Options DEFAULT = new Options(true, true, false);
+    }
 
     /**
      * Creates an instance without nodes.
@@ -41,15 +49,6 @@ public final class SimulatedNodes {
      * @param failures receives each exception of a node and each broken invariant, with the id of the node
      */
     public SimulatedNodes(
-            Layout layout,
-            Program<?, ?> program,
-            RunLog log,
-            RandomStreams streams,
-            BiConsumer<String, Throwable> failures) {
-        this(layout, program, log, streams, failures, new Options(true, true, false));
-    }
-
-    SimulatedNodes(
             Layout layout,
             Program<?, ?> program,
             RunLog log,

@@ -1,14 +1,10 @@
 package dev.gyre.core.simulation;
 
 import dev.gyre.core.Internal;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
 import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A record of the events of a run, as a rolling hash and optionally as lines of text. Comparing the hashes of two runs
+ * A record of the events of a run, as a rolling hash. Comparing the hashes of two runs
  * shows whether they were identical.
  *
  * <p>The hash covers times, message ids and names, but not payloads; a {@link Transcript} covers those. It does
@@ -21,7 +17,6 @@ public final class Trace implements SimulatedNetwork.Observer {
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
     private final Timeline timeline;
-    private final @Nullable List<String> lines;
     private long hash = 0x6A09E667F3BCC909L;
     private long events;
 
@@ -29,11 +24,9 @@ public final class Trace implements SimulatedNetwork.Observer {
      * Creates an empty trace.
      *
      * @param timeline the source of the events' times
-     * @param keepsLines whether to keep a line for each event for {@link #lines}, which takes memory
      */
-    public Trace(Timeline timeline, boolean keepsLines) {
+    public Trace(Timeline timeline) {
         this.timeline = timeline;
-        this.lines = keepsLines ? new ArrayList<>() : null;
     }
 
     @Override
@@ -58,9 +51,6 @@ public final class Trace implements SimulatedNetwork.Observer {
         mix(letter.type());
         mix(letter.msgId());
         mix(letter.inReplyTo());
-        if (lines != null) {
-            keep(what + " " + letter);
-        }
     }
 
     /**
@@ -72,21 +62,12 @@ public final class Trace implements SimulatedNetwork.Observer {
     public void event(String what, String detail) {
         begin(what);
         mix(detail);
-        if (lines != null) {
-            keep(what + " " + detail);
-        }
     }
 
     private void begin(String what) {
         events++;
         mix(timeline.nowNanos());
         mix(what);
-    }
-
-    private void keep(String line) {
-        if (lines != null) {
-            lines.add(String.format(Locale.ROOT, "%.6f s: %s", timeline.nowNanos() / 1e9, line));
-        }
     }
 
     private void mix(String text) {
@@ -113,10 +94,5 @@ public final class Trace implements SimulatedNetwork.Observer {
     /** Returns the number of events so far. */
     public long events() {
         return events;
-    }
-
-    /** Returns the lines of all events, oldest first, or an empty list if this trace does not keep lines. */
-    public List<String> lines() {
-        return lines == null ? List.of() : lines;
     }
 }

@@ -14,17 +14,22 @@ import dev.gyre.core.host.Application;
 import dev.gyre.core.host.ServiceRole;
 import dev.gyre.core.simulation.SimulatedRole;
 import dev.gyre.core.simulation.Simulation;
+import dev.gyre.core.simulation.SweepSummary;
 import dev.gyre.templates.linkv.Gateway;
 import dev.gyre.templates.linkv.KvApplication;
 import dev.gyre.templates.linkv.KvNode.Msg;
+import dev.gyre.testsupport.Effort;
 import dev.gyre.testsupport.EveryCommit;
 import dev.gyre.testsupport.Slow;
 import dev.gyre.workloads.Workload;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -116,6 +121,35 @@ class ApplicationCommandTest extends CommandLineTest {
         assertThat(out())
                 .containsPattern("remove-member .* [1-9]\\d* committed")
                 .containsPattern("wipe +[1-9]");
+    }
+
+    @Test
+    @EveryCommit
+    @SuppressWarnings("unchecked") // the roles of the template are not public
+    void scenarioAndWorkloadHaveTheSameFaultsOfAnOperatorAndTheSameSummary() {
+        var gateways =
+                (ServiceRole<Msg, Void>) KvApplication.APPLICATION.roles().getFirst();
+        var summaries = new ArrayList<SweepSummary>();
+        var simulation = Simulation.of(KvApplication.APPLICATION, gateways)
+                .nemesis("membership", "wipe", "kill", "partition")
+                .healMajorityFirst()
+                .chaos(Duration.ofSeconds(15))
+                .seeds(LongStream.rangeClosed(1, Effort.scale(5, 100)).boxed().toList())
+                .onSummary(summaries::add);
+
+        simulation.test(Workload.named("lin-kv").withRate(20));
+        simulation.test(run -> {
+            var client = run.client();
+            var timeout = Duration.ofSeconds(5);
+            run.every(Duration.ofMillis(200), () -> client.call(run.anyNode(), new Msg.Write(1, 2), timeout));
+            run.requireService(node -> client.call(node, new Msg.Write(1, 3), timeout));
+        });
+
+        assertThat(summaries).hasSize(2).allSatisfy(summary -> {
+            assertThat(summary.served("write")).isPositive();
+            assertThat(summary.injectionsOf("wipe")).isPositive();
+            assertThat(summary.toString()).containsPattern("add-member .* [1-9]\\d* committed");
+        });
     }
 
     @Test

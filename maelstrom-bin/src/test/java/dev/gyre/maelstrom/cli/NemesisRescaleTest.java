@@ -41,8 +41,8 @@ class NemesisRescaleTest extends CommandLineTest {
                 .as(out())
                 .isZero();
         assertThat(command(SIMULATE + " --seeds 1 --nemesis all,rescale --service " + FIXTURE + "UserServices$Right"))
-                .isOne();
-        assertThat(out()).contains("rescale", "10 not-supported");
+                .isEqualTo(ExitCode.USAGE);
+        assertThat(err()).contains("rescale", "10 not-supported");
     }
 
     @Test
@@ -75,8 +75,8 @@ class NemesisRescaleTest extends CommandLineTest {
         assertThat(err()).contains("fault begins: rescale by n", "fault ends: rescale committed");
         assertThat(latest().resolve("results.json")).content().containsPattern("\"committed-count\" : [1-9]");
 
-        assertThat(processes("KNOWS_NO_RESCALE")).isOne();
-        assertThat(out()).contains("10 not-supported: what?");
+        assertThat(processes("KNOWS_NO_RESCALE")).isEqualTo(ExitCode.USAGE);
+        assertThat(err()).contains("10 not-supported: what?");
     }
 
     private int processes(String fault) {

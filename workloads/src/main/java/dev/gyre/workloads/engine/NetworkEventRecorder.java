@@ -32,7 +32,7 @@ final class NetworkEventRecorder implements SimulatedNetwork.Observer {
     NetworkEventRecorder(Timeline timeline, RunObserver observer) {
         this.timeline = timeline;
         this.observer = observer;
-        this.trace = new Trace(timeline, false);
+        this.trace = new Trace(timeline);
         this.isWatched = observer.wantsMessages();
     }
 

@@ -61,7 +61,7 @@ public final class SweepVerdict {
     /** Adds a seed that is not invalid. */
     public void add(Sweep.Seed<?> seed, Simulator.Simulated<?, ?> simulated, Results results) {
         var run = simulated.result();
-        var one = simulated.log().totals();
+        var one = simulated.totals();
         count(run, one);
         totals.add(seed, one, simulated.observations());
         if (run.hadMajority()) {
@@ -69,7 +69,7 @@ public final class SweepVerdict {
         }
         requestedFaults.addAll(run.faults().requested());
         faultFree = faultFree.plus(FaultFreeOutcomeCounts.of(run));
-        simulatedSeconds += simulated.log().timeline().nowNanos() / NANOS_PER_SECOND;
+        simulatedSeconds += simulated.nanos() / NANOS_PER_SECOND;
         for (var figure : Figure.values()) {
             figure.in(results.map())
                     .ifPresent(value -> figures.computeIfAbsent(figure, absent -> new DoubleSummaryStatistics())

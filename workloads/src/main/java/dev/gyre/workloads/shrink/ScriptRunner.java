@@ -78,12 +78,12 @@ public record ScriptRunner(
 
         @Override
         public Optional<Transcript> transcript() {
-            return simulated.log().transcript();
+            return simulated.transcript();
         }
 
         @Override
         public List<Coverage.Reached> reached() {
-            return simulated.log().reached();
+            return simulated.reached();
         }
 
         @Override

@@ -30,7 +30,7 @@ final class SimulatedClusterHost implements ClusterHost {
     SimulatedClusterHost(Program<?, ?> program, RunPlan plan, RunLog log) {
         this.log = log;
         var layout = plan.layout();
-        nodes = new SimulatedNodes(layout, program, log, plan.random(), this::failed);
+        nodes = new SimulatedNodes(layout, program, log, plan.random(), this::failed, SimulatedNodes.Options.DEFAULT);
         for (var id : layout.nodes()) {
             nodes.add(
                             id,

@@ -2,13 +2,16 @@ package dev.gyre.workloads.simulate;
 
 import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.audit.Observations;
+import dev.gyre.core.search.Coverage;
 import dev.gyre.core.search.Program;
+import dev.gyre.core.search.SweepTotals;
 import dev.gyre.core.simulation.ExitGuard;
 import dev.gyre.core.simulation.NodeOutput;
 import dev.gyre.core.simulation.RunLog;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.StepBudget;
 import dev.gyre.core.simulation.Timeline;
+import dev.gyre.core.simulation.Transcript;
 import dev.gyre.workloads.engine.Run;
 import dev.gyre.workloads.engine.RunFailure;
 import dev.gyre.workloads.engine.RunObserver;
@@ -29,12 +32,13 @@ public final class Simulator {
     private Simulator() {}
 
     /**
-     * A finished simulated run.
+     * A finished simulated run. It does not refer to its log, which would keep all nodes in memory while a sweep runs other seeds.
      *
      * @param result everything that the run recorded
      * @param steps the number of its steps, which is a measure of its cost
      * @param traceHash a hash of all its events, which depends only on the seed
      * @param script the script that repeats it
+     * @param nanos the virtual time that it took
      * @param observations its findings, its checks, and the faults that took effect
      * @param thrown the first exception of a node, or the invariant that broke
      */
@@ -43,7 +47,10 @@ public final class Simulator {
             long steps,
             long traceHash,
             Script script,
-            RunLog log,
+            long nanos,
+            SweepTotals totals,
+            Optional<Transcript> transcript,
+            List<Coverage.Reached> reached,
             Observations observations,
             Optional<Throwable> thrown) {}
 
@@ -94,7 +101,10 @@ public final class Simulator {
                 steps.get(),
                 run.traceHash(),
                 run.script(),
-                log,
+                timeline.nowNanos(),
+                log.totals(),
+                log.transcript(),
+                log.reached(),
                 timeline.audit().finish(seed),
                 host.thrown());
 
