@@ -3,7 +3,6 @@ package dev.gyre.core.search;
 import dev.gyre.core.harness.ShrinkBudget;
 import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.nemesis.ScheduledFault;
-import dev.gyre.core.simulation.Reduction;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -47,19 +46,7 @@ public final class Shrinker<S extends Shrinkable<S>> {
      * @param reproduces runs a script, and returns whether it fails in the same way
      */
     public static <S extends Shrinkable<S>> S shrink(S failing, Predicate<S> reproduces, ShrinkBudget budget) {
-        return shrink(failing, List.of(), reproduces, budget);
-    }
-
-    /**
-     * Shrinks a script about whose failure something is known.
-     *
-     * @param guesses the changes that are tried first, in order. Each is kept if the run still fails
-     */
-    public static <S extends Shrinkable<S>> S shrink(
-            S failing, List<UnaryOperator<S>> guesses, Predicate<S> reproduces, ShrinkBudget budget) {
-        var shrinker = new Shrinker<>(failing, reproduces, budget);
-        shrinker.tryEach(script -> guesses);
-        return shrinker.shrink();
+        return new Shrinker<>(failing, reproduces, budget).shrink();
     }
 
     private S shrink() {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -66,6 +67,10 @@ record ScenarioScript(
         return groups.getFirst().founders;
     }
 
+    boolean isAdministered() {
+        return groups.stream().anyMatch(group -> group.administration.isPresent());
+    }
+
     /** Returns some nodes of each role. */
     List<String> all(Function<Group, List<String>> nodesOf) {
         return groups.stream().flatMap(group -> nodesOf.apply(group).stream()).toList();
@@ -94,6 +99,14 @@ record ScenarioScript(
 
     ScenarioScript withPlan(List<FaultPlan.Step> steps) {
         return new ScenarioScript(groups, timeLimitNanos, faults, new FaultPlan(steps), actions, settles);
+    }
+
+    @Override
+    public ScenarioScript withPlanned(LongPredicate keepsNanos) {
+        return withPlan(plan.steps().stream()
+                .filter(step -> keepsNanos.test(step.at().toNanos())
+                        || PlannedFaults.nameOf(step.fault()).isEmpty())
+                .toList());
     }
 
     /** Returns this script with only the actions at the given times. */
@@ -155,10 +168,9 @@ record ScenarioScript(
     public String describeSize() {
         int procedures =
                 groups.stream().mapToInt(group -> group.procedures().size()).sum();
-        boolean isAdministered = groups.stream().anyMatch(group -> group.administration.isPresent());
         return Wording.count(all(Group::founders).size(), "node") + ", "
                 + Wording.count(plan.steps().size() + faults.size(), "fault step")
-                + (isAdministered ? ", " + Wording.count(procedures, "administration step") : "")
+                + (isAdministered() ? ", " + Wording.count(procedures, "administration step") : "")
                 + " and " + Wording.count(actions.size(), "client action");
     }
 }

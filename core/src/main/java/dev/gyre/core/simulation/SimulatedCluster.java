@@ -1,6 +1,5 @@
 package dev.gyre.core.simulation;
 
-import dev.gyre.core.StorageException;
 import dev.gyre.core.nemesis.Agenda;
 import dev.gyre.core.nemesis.ClusterActivity;
 import dev.gyre.core.nemesis.FaultTarget;
@@ -11,11 +10,8 @@ import dev.gyre.core.nemesis.ScheduledFault;
 import dev.gyre.core.search.World;
 import dev.gyre.core.simulation.ScenarioScript.Group;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -34,12 +30,9 @@ final class SimulatedCluster implements FaultTarget {
     private final Roles roles;
     private final List<String> exposedClients = new ArrayList<>();
     private final List<String> outdated;
-    private final Map<String, Simulation.Part<?, ?>> partsById = new LinkedHashMap<>();
-    private final Map<String, List<String>> sparedByFault = new TreeMap<>();
-
-    private final Map<String, SimulatedNode<?, ?>> nodes = new TreeMap<>();
+    private final Layout layout;
+    private final SimulatedNodes nodes;
     private final List<SimulatedNetwork.Observer> observers = new ArrayList<>();
-    private final Map<String, ReplicaComparison> replicasByRole = new TreeMap<>();
     private final ScenarioWorld world;
     private final List<String> targets;
     private final List<String> allowed;
@@ -47,10 +40,7 @@ final class SimulatedCluster implements FaultTarget {
     private final ClusterActivity activity;
     private final Nemesis nemesis;
     private final ScriptedFaults scripted;
-    private final InvariantChecker invariants;
-
-    private final Map<String, SimulatedOperator> operatorsByRole = new LinkedHashMap<>();
-    private final Map<String, Group> groupsByNode = new TreeMap<>();
+    private final Operators operators;
     private int clientCount;
 
     SimulatedCluster(Simulation<?, ?> simulation, ScenarioWorld world, RandomStreams streams, RunLog log) {
@@ -60,8 +50,8 @@ final class SimulatedCluster implements FaultTarget {
         this.timeline = log.timeline();
         this.roles = simulation.roles();
         this.groups = world.script().groups();
-        this.machines = world.script().all(Group::machines);
-        groups.forEach(group -> group.machines().forEach(id -> groupsByNode.put(id, group)));
+        this.layout = new Layout(roles, groups);
+        this.machines = layout.nodes();
         this.outdated = new ArrayList<>(roles.upgradable());
         outdated.retainAll(machines);
         this.world = world;
@@ -71,51 +61,42 @@ final class SimulatedCluster implements FaultTarget {
         this.activity = new ClusterActivity(timeline, targets, id -> node(id).leadsSince());
         this.network = new SimulatedNetwork(timeline, world.latency(), streams.dice("network"), new Messages());
         this.nemesis = new Nemesis(this, world.intervalNanos(), this::struck);
+        this.operators = new Operators(this, log::operated, this::changed);
         this.scripted = new ScriptedFaults(this, machines, log, streams, this::known);
-        this.invariants = new InvariantChecker(
-                timeline,
-                simulation.invariants(),
-                roles.others().isEmpty() && simulation.serviceIds().isEmpty());
-        timeline.audit().follow(simulation.findingRules());
+        var options = new SimulatedNodes.Options(
+                simulation.checksReplicas(),
+                simulation.takesEarlySnapshots(),
+                !simulation.services().isEmpty());
+        this.nodes = new SimulatedNodes(layout, simulation.program(), log, streams, log::failed, options);
+        nodes.watchSteps(activity::stepped);
         observers.add(activity);
-        observers.add(log);
-        log.start().ifPresent(observers::add);
-        log.coverage().ifPresent(observers::add);
+        observers.addAll(log.start());
     }
 
     /** Attaches all participants and then starts them, because a service may send messages from its factory. */
     void start() {
-        var parts = simulation.parts(groups);
-        parts.forEach(this::add);
+        var participants = new ArrayList<SimulatedNode<?, ?>>();
+        simulation.services().forEach(it -> participants.add(nodes.addService(it.id(), it.version(), network::send)));
+        var clusters = new ArrayList<>(layout.clusters());
+        clusters.add(clusters.removeFirst()); // the role that clients call starts last
+        clusters.forEach(ids -> ids.forEach(id -> participants.add(nodes.add(id, List.of(), network::send))));
+        participants.forEach(node -> network.attach(node.id(), node));
         roles.requirePeersAmong(machines);
-        machines.forEach(network::nameNode);
-        stubs().forEach(network::nameStub);
-        if (!roles.others().isEmpty()) {
-            parts.stream().filter(part -> machines.contains(part.id())).forEach(part -> partsById.put(part.id(), part));
-            network.treatAsRemote(this::isRemote, letter -> roles.mayCall(roleOf(letter.src()), roleOf(letter.dest())));
-        }
+        layout.configure(network);
         for (var link : simulation.linkLatencies()) {
             idsOf(link.one())
                     .forEach(one ->
                             idsOf(link.other()).forEach(other -> network.useLatency(one, other, link.latency())));
         }
-        spared(Faults.LOSS).forEach(id -> network.spare(id, SimulatedNetwork.Fate.LOST));
-        spared(Faults.DUPLICATE).forEach(id -> network.spare(id, SimulatedNetwork.Fate.REPEATED));
-        spared(Faults.REORDER).forEach(id -> network.spare(id, SimulatedNetwork.Fate.HELD));
         var founders = world.script().all(Group::founders);
         machines.stream().filter(id -> !founders.contains(id)).forEach(id -> node(id).switchOff());
-        if (world.encodesMessages() && simulation.encodesMessages()) {
+        boolean encodes = world.encodesMessages() && simulation.encodesMessages();
+        if (encodes) {
             log.list("messages are encoded as JSON");
-            machines.forEach(id -> node(id).encodeMessages());
         }
-        if (world.isGuided()) {
-            machines.forEach(id -> node(id).drawMachine());
-        }
-        if (world.nemesis().contains(Faults.KILL_PROCESS)) {
-            machines.forEach(id -> node(id).keepCacheWhenStopped());
-        }
-        parts.forEach(part -> node(part.id()).start());
-        groups.forEach(group -> group.administration().ifPresent(plan -> administer(group, plan)));
+        nodes.equip(encodes, world.isGuided(), world.nemesis().contains(Faults.KILL_PROCESS));
+        participants.forEach(SimulatedNode::start);
+        findOperators();
     }
 
     /** Returns the participants for which a name stands. A numbered node may exist only in some seeds. */
@@ -125,16 +106,6 @@ final class SimulatedCluster implements FaultTarget {
                 .orElseGet(() -> List.of(roles.own().isEmpty() && SimulatedNetwork.isNode(name) ? name : known(name)));
     }
 
-    private boolean isRemote(Letter letter) {
-        var sender = partsById.get(letter.src());
-        var receiver = partsById.get(letter.dest());
-        return sender != null
-                && receiver != null
-                && !sender.role().equals(receiver.role())
-                && !sender.peers().orElse(List.of()).contains(letter.dest())
-                && !receiver.peers().orElse(List.of()).contains(letter.src());
-    }
-
     private Group group(String role) {
         return groups.stream()
                 .filter(group -> group.role().equals(role))
@@ -142,46 +113,44 @@ final class SimulatedCluster implements FaultTarget {
                 .orElseThrow();
     }
 
-    /** Returns the name of a node's role, or the empty string for an added service. */
-    private String roleOf(String id) {
-        var group = groupsByNode.get(id);
-        return group == null ? "" : group.role();
-    }
-
-    private void administer(Group group, AdminPlan plan) {
-        var cluster = new TreeMap<>(nodes);
-        cluster.keySet().retainAll(group.machines());
-        var arguments = node(group.founders().getFirst()).identity().arguments();
-        scripted.disturb();
-        operatorsByRole.put(
-                group.role(),
-                new SimulatedOperator(timeline, cluster, group.founders(), arguments, plan, log::operated));
-    }
-
-    private <P, S> void add(Simulation.Part<P, S> part) {
-        if (nodes.containsKey(part.id())) {
-            throw new IllegalArgumentException(
-                    "two participants have the id " + part.id() + "; rename a role or a service");
+    /** Gives an operator to each role that has a plan, or that supports an allowed fault which needs one, drawn or not. */
+    private void findOperators() {
+        var needed = Operators.FAULTS.stream().filter(this::allows).toList();
+        for (var group : groups) {
+            if (group.administration().isPresent()) {
+                scripted.disturb();
+                operators.add(
+                        group.machines(),
+                        group.founders(),
+                        group.administration().get());
+            } else if (layout.administrable(needed).contains(group.founders())) {
+                var unused = operators.addIfOffered(group.founders());
+            }
         }
-        var identity = new SimulatedNode.Identity(
-                part.id(), part.peers().orElse(world.script().nodes()), part.arguments());
-        var watcher = new NodeWatcher(part.role(), machines.contains(part.id()));
-        var version = part.version();
-        var node = new SimulatedNode.Builder<>(identity, version.payloads(), version.factory(), streams, watcher)
-                .on(timeline, network::send);
-        node.limitSignals(simulation.stepBudget());
-        network.attach(part.id(), node);
-        nodes.put(part.id(), node);
+        if (!needed.isEmpty() && operators.isEmpty()) {
+            throw new UnsupportedFault(
+                    "the nodes do not support the fault " + needed.getFirst()
+                            + "; remove it, embed a RaftService, or call SimulationHooks.of(node).administer(...) in the service's constructor");
+        }
     }
 
-    List<SimulatedOperator> operators() {
-        return List.copyOf(operatorsByRole.values());
+    /** A mistake in the settings of a simulation, which is no failure of a run. */
+    static final class UnsupportedFault extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        UnsupportedFault(String message) {
+            super(message);
+        }
+    }
+
+    Operators operators() {
+        return operators;
     }
 
     /** Returns the voters of a role that its operator has confirmed last, or else its founders. */
     List<String> members(String role) {
-        var operator = operatorsByRole.get(role);
-        return operator == null ? group(role).founders() : operator.voters();
+        var founders = group(role).founders();
+        return operators.of(founders.getFirst()).map(Operator::voters).orElse(founders);
     }
 
     @Override
@@ -195,11 +164,12 @@ final class SimulatedCluster implements FaultTarget {
 
     /** Returns the nodes of a role that no operator has stopped. */
     List<String> switchedOn(String role) {
-        return operatorsByRole.containsKey(role)
-                ? group(role).machines().stream()
+        var group = group(role);
+        return group.administration().isPresent()
+                ? group.machines().stream()
                         .filter(id -> !node(id).isSwitchedOff())
                         .toList()
-                : group(role).founders();
+                : group.founders();
     }
 
     /** Returns the id of a new client. */
@@ -218,16 +188,8 @@ final class SimulatedCluster implements FaultTarget {
         }
     }
 
-    private Stream<String> stubs() {
-        return roles.all().filter(SimulatedRole::isStub).map(SimulatedRole::name);
-    }
-
     SimulatedNode<?, ?> node(String id) {
-        var node = nodes.get(id);
-        if (node == null) {
-            throw new IllegalArgumentException(id + " is not one of the nodes " + nodes.keySet());
-        }
-        return node;
+        return nodes.get(id);
     }
 
     @Override
@@ -244,17 +206,15 @@ final class SimulatedCluster implements FaultTarget {
 
     @Override
     public List<String> spared(String fault) {
-        return sparedByFault.computeIfAbsent(
-                fault,
-                absent -> machines.stream()
-                        .filter(id -> roles.spares(roleOf(id), fault))
-                        .toList());
+        return layout.spared(fault);
     }
 
     @Override
     public List<String> services() {
-        var exposed = stubs().filter(id -> !spared(Faults.SERVICES).contains(id));
-        return Stream.concat(simulation.serviceIds().stream(), exposed).toList();
+        var exposed =
+                layout.stubs().stream().filter(id -> !spared(Faults.SERVICES).contains(id));
+        return Stream.concat(simulation.services().stream().map(Simulation.AddedService::id), exposed)
+                .toList();
     }
 
     @Override
@@ -351,7 +311,7 @@ final class SimulatedCluster implements FaultTarget {
             machines.forEach(id -> node(id).restartClockWithNode());
         }
         scripted.follow(script.plan(), script.timeLimitNanos());
-        Function<String, FaultType> types = name -> Faults.named(name).orElseThrow();
+        Function<String, FaultType> types = name -> operators.bind(Operators.named(name));
         var kinds = world.nemesis().stream().map(types).toList();
         if (world.isFixed()) {
             nemesis.healInOrderOf(kinds);
@@ -375,8 +335,13 @@ final class SimulatedCluster implements FaultTarget {
         log.struck(step);
         // Fault points count when they fire.
         if (step.begins() && !step.isSkipped() && !step.fault().equals(Faults.FAULT_POINTS)) {
-            log.summary().injected(step.fault());
+            log.totals().injected(step.fault(), 1);
         }
+    }
+
+    private void changed(Nemesis.Step step) {
+        log.totals().injected(step.fault(), step.begins() ? 1 : 0);
+        log.totals().committed(step.fault(), step.description().equals(Operators.COMMITTED) && !step.begins() ? 1 : 0);
     }
 
     /** Returns the faults that a plan or the scenario names one by one. */
@@ -386,19 +351,13 @@ final class SimulatedCluster implements FaultTarget {
 
     @Override
     public boolean corrupt(String id, double where) {
-        var node = node(id);
-        var operator = operatorsByRole.get(roleOf(id));
-        boolean isTolerated = operator == null || operator.toleratesCorruption(id);
-        if (isTolerated) {
-            node.corruptDisk(where);
-        }
-        return isTolerated;
+        return operators.toleratesCorruption(id) && FaultTarget.super.corrupt(id, where);
     }
 
     /** Checks that an id denotes a participant or a client. The shrinker may have removed a node that a fault names. */
     private String known(String id) {
-        if (!nodes.containsKey(id) && !SimulatedNetwork.isClient(id) && !world.isFixed()) {
-            throw new IllegalArgumentException(id + " is not one of the nodes " + nodes.keySet());
+        if (!nodes.ids().contains(id) && !SimulatedNetwork.isClient(id) && !world.isFixed()) {
+            throw new IllegalArgumentException(id + " is not one of the nodes " + nodes.ids());
         }
         return id;
     }
@@ -406,13 +365,13 @@ final class SimulatedCluster implements FaultTarget {
     /** Heals all faults, restarts crashed nodes, and cancels the faults that are still to come. */
     void healAll() {
         nemesis.stop();
-        scripted.healAll(List.copyOf(nodes.keySet()));
+        scripted.healAll(nodes.ids());
     }
 
     /** Restarts nodes that stopped after the faults were healed, because they learned late of a failed sync. */
     void restartStopped(List<String> except) {
-        nodes.forEach((id, node) -> {
-            if (!node.isUp() && !node.isSwitchedOff() && !except.contains(id)) {
+        nodes.ids().forEach(id -> {
+            if (!node(id).isUp() && !node(id).isSwitchedOff() && !except.contains(id)) {
                 scripted.heal(new Fault.Restart(id));
             }
         });
@@ -439,68 +398,6 @@ final class SimulatedCluster implements FaultTarget {
         @Override
         public void dropped(long number, Letter letter, String reason) {
             observers.forEach(observer -> observer.dropped(number, letter, reason));
-        }
-    }
-
-    private final class NodeWatcher implements SimulatedNode.Watcher {
-        private final String role;
-        private final boolean isInCluster;
-
-        NodeWatcher(String role, boolean isInCluster) {
-            this.role = role;
-            this.isInCluster = isInCluster;
-        }
-
-        @Override
-        public Optional<ReplicaComparison> replicas() {
-            return isInCluster && simulation.checksReplicas()
-                    ? Optional.of(replicasByRole.computeIfAbsent(role, absent -> log.newReplicaComparison()))
-                    : Optional.empty();
-        }
-
-        @Override
-        public void stepped(SimulatedNode<?, ?> node) {
-            invariants.check(role, node).ifPresent(broken -> failed(node.id(), broken));
-            if (isInCluster) {
-                activity.stepped(node);
-                log.coverage().ifPresent(coverage -> coverage.stepped(node));
-            }
-        }
-
-        @Override
-        public boolean isRemote(Letter letter) {
-            return SimulatedCluster.this.isRemote(letter);
-        }
-
-        @Override
-        public boolean wantsEarlySnapshots() {
-            return isInCluster && simulation.takesEarlySnapshots();
-        }
-
-        @Override
-        public void failed(String node, Throwable failure) {
-            log.failed(node, failure);
-        }
-
-        @Override
-        public void sometimes(String name, boolean condition) {
-            log.summary().sometimes().record(name, condition);
-        }
-
-        @Override
-        public void faultPoint(String node, String name) {
-            log.faultPoint(node, name);
-            log.summary().injected(Faults.FAULT_POINTS);
-        }
-
-        @Override
-        public void stopped(String node, StorageException failure) {
-            log.event("stopped", node + ": " + failure.getMessage());
-        }
-
-        @Override
-        public void disk(String node, String what) {
-            log.event("disk", node + " " + what);
         }
     }
 }

@@ -16,6 +16,7 @@ import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.search.ClusterSpec;
 import dev.gyre.core.search.FaultSelection;
 import dev.gyre.core.search.PassReport;
+import dev.gyre.core.search.Program;
 import dev.gyre.core.search.Subject;
 import dev.gyre.core.search.Sweep;
 import dev.gyre.core.search.Trial;
@@ -87,7 +88,7 @@ public final class Simulation<M, S> {
 
     private final Class<M> payloads;
     private final ServiceFactory<M, S> factory;
-    private final List<Part<?, ?>> services = new ArrayList<>();
+    private final List<AddedService> services = new ArrayList<>();
     private final List<Invariants<?>> invariants = new ArrayList<>();
     private Optional<List<String>> nodeIds = Optional.empty();
     private List<String> arguments = List.of();
@@ -126,18 +127,8 @@ public final class Simulation<M, S> {
     private Optional<LongFunction<String>> replayCommand = Optional.empty();
     private Reporting reporting = Reporting.ofProperties();
 
-    /**
-     * A participant: a node of a role, or an auxiliary service.
-     *
-     * @param role is equal for the nodes that are compared with each other, and empty for the simulation's own
-     * @param peers its {@code nodeIds()}, unless those are the simulation's own nodes
-     */
-    record Part<P, T>(
-            String id,
-            String role,
-            SimulatedRole.Version<P, T> version,
-            List<String> arguments,
-            Optional<List<String>> peers) {}
+    /** An auxiliary service. */
+    record AddedService(String id, SimulatedRole.Version<?, ?> version) {}
 
     /** The plan of an operator, or else the kinds from which each seed draws one. */
     private record Procedures(Set<AdminKind> kinds, Optional<AdminPlan> plan) {}
@@ -220,8 +211,7 @@ public final class Simulation<M, S> {
      *     digit, because those denote clients and nodes
      */
     public <P, T> Simulation<M, S> with(String id, Class<P> servicePayloads, ServiceFactory<P, T> serviceFactory) {
-        var version = new SimulatedRole.Version<>(servicePayloads, serviceFactory);
-        services.add(new Part<>(id, id, version, List.of(), Optional.empty()));
+        services.add(new AddedService(id, new SimulatedRole.Version<>(servicePayloads, serviceFactory)));
         return this;
     }
 
@@ -330,7 +320,8 @@ public final class Simulation<M, S> {
      * <p>Unless the length of the {@linkplain #chaos(Duration) chaos phase} is set, a few seeds prolong it by an outage
      * of minutes or hours, in which no {@link SimulationRun#every} action runs.
      *
-     * <p>This replaces any {@link FaultPlan}. An unknown name is refused when the simulation runs.
+     * <p>This replaces any {@link FaultPlan}. An unknown name is refused when the simulation runs. So are {@code membership} and
+     * {@code wipe} unless some role can be {@linkplain #administration(AdminPlan) administered}.
      *
      * @param names {@code all}; {@code without-crashes}, for a service that keeps its state only in memory; or faults
      *     such as {@code partition} and {@code kill}, which the manual lists. A minus sign leaves a fault out, as in
@@ -534,8 +525,9 @@ public final class Simulation<M, S> {
         return this;
     }
 
-    List<Invariants<?>> invariants() {
-        return invariants;
+    Program<M, S> program() {
+        return new Program<>(
+                payloads, factory, arguments, List.copyOf(invariants), stepBudget, findingRules, runListener);
     }
 
     private static Duration positive(Duration value, String what) {
@@ -659,15 +651,8 @@ public final class Simulation<M, S> {
      * @since 0.6.0
      */
     public <N, T> Simulation<N, T> running(Application application, ServiceRole<N, T> own) {
-        var others = application.roles().stream()
-                .filter(role -> !role.name().equals(own.name()))
-                .<SimulatedRole<?, ?>>map(SimulatedRole::of)
-                .toList();
-        if (others.size() == application.roles().size()) {
-            throw new IllegalArgumentException(own.name() + " is none of the roles " + application.roles());
-        }
         var simulation = running(SimulatedRole.of(own));
-        simulation.roles = new Roles(simulation.roles.own(), others, Optional.of(application));
+        simulation.roles = Roles.of(application, own);
         return simulation;
     }
 
@@ -727,24 +712,8 @@ public final class Simulation<M, S> {
         return roles;
     }
 
-    List<String> serviceIds() {
-        return services.stream().map(Part::id).toList();
-    }
-
-    /** Returns the auxiliary services, the nodes of the other roles, and those of the simulation's own. */
-    List<Part<?, ?>> parts(List<Group> groups) {
-        var parts = new ArrayList<>(services);
-        for (var group : groups.subList(1, groups.size())) {
-            var role = roles.named(group.role()).orElseThrow();
-            var peers = role.givenPeers().or(() -> Optional.of(role.nodeIds()));
-            group.machines()
-                    .forEach(id ->
-                            parts.add(new Part<>(id, role.name(), role.firstVersion(), role.nodeArguments(), peers)));
-        }
-        var version = new SimulatedRole.Version<>(payloads, factory);
-        var peers = roles.own().flatMap(SimulatedRole::givenPeers);
-        groups.getFirst().machines().forEach(id -> parts.add(new Part<>(id, "", version, arguments, peers)));
-        return parts;
+    List<AddedService> services() {
+        return services;
     }
 
     FindingRules findingRules() {
@@ -793,10 +762,7 @@ public final class Simulation<M, S> {
     /** Returns the nodes of each role with the plan of its operator, beginning with the simulation's own. */
     List<Group> drawGroups(int usualNodeCount, RandomStreams streams) {
         for (var name : operators.keySet()) {
-            var role = roles.named(name)
-                    .filter(it ->
-                            !it.isStub() && (roles.isOwn(it) || it.givenPeers().isEmpty()));
-            if (!name.isEmpty() && role.isEmpty()) {
+            if (!name.isEmpty() && !roles.isCluster(name)) {
                 throw new IllegalArgumentException(
                         "administration needs a role that is a cluster of its own and no stub, but " + name
                                 + " is none; the roles are " + roles.all().toList());
@@ -951,24 +917,19 @@ public final class Simulation<M, S> {
                 "describe the roles with an Application alone, or write a scenario");
         refuseForWorkload(!linkLatencies.isEmpty(), "the latency of a link", "write a scenario");
         refuseForWorkload(
-                !takesEarlySnapshots || !checksReplicas || !encodesMessages || !summaryListeners.isEmpty(),
-                "earlySnapshots, compareReplicas, encodeMessages or onSummary",
+                !takesEarlySnapshots || !checksReplicas || !encodesMessages,
+                "earlySnapshots, compareReplicas or encodeMessages",
                 "write a scenario");
         var phases = new ClusterSpec.Phases(chaos, settle, recoveryLimit, healsMajorityFirst);
-        var cluster = new ClusterSpec<>(
-                payloads,
-                factory,
-                arguments,
-                List.copyOf(invariants),
+        var cluster = new ClusterSpec(
+                program(),
                 nodeIds,
                 roles.application(),
                 latency,
                 faults,
                 phases,
-                stepBudget,
-                findingRules,
                 passReport,
-                runListener,
+                totals -> publish(new SweepSummary(totals)),
                 replayCommand);
         sweep(seeds, workload.on(cluster), true);
     }

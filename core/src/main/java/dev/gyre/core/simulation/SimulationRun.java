@@ -19,7 +19,6 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 /**
  * One run of a {@link Simulation}. A {@link Scenario} uses it to create clients, schedule actions in virtual time,
@@ -71,6 +70,8 @@ public final class SimulationRun<M> {
     /** The number of {@link #every} actions that have become due. */
     private int due;
 
+    private long steps;
+    private long stepsMax = Long.MAX_VALUE;
     private boolean isSettled;
     private boolean isPhaseOver;
     private boolean hasFinishedEarly;
@@ -112,9 +113,7 @@ public final class SimulationRun<M> {
 
     /** Returns the steps of administration that have been completed so far, role by role, in the order of their completion. */
     public List<AdminPlan.Step> administered() {
-        return cluster.operators().stream()
-                .flatMap(operator -> operator.completed().stream())
-                .toList();
+        return cluster.operators().completed();
     }
 
     /**
@@ -371,7 +370,7 @@ public final class SimulationRun<M> {
      * @param name a constant that identifies the assertion in reports
      */
     public void sometimes(String name, boolean condition) {
-        log.summary().sometimes().record(name, condition);
+        log.totals().sometimes().record(name, condition);
     }
 
     /**
@@ -405,6 +404,10 @@ public final class SimulationRun<M> {
         return agenda.nowNanos();
     }
 
+    long steps() {
+        return steps;
+    }
+
     /** Returns the script that repeats this run. */
     ScenarioScript script() {
         return world.script().withFaults(cluster.strikes()).withActions(random.actions());
@@ -420,8 +423,9 @@ public final class SimulationRun<M> {
         cluster.scripted().inject(fault);
     }
 
-    /** Goes through the phases of a run: faults, the time to settle, the last requests, and the checks. */
-    void play(Scenario<M> scenario) {
+    /** Goes through the phases of a run: faults, the time to settle, the last requests, and the checks. It fails after so many steps. */
+    void play(Scenario<M> scenario, long stepLimit) {
+        stepsMax = stepLimit;
         cluster.startFaults();
         scenario.play(this);
         do {
@@ -458,19 +462,27 @@ public final class SimulationRun<M> {
             completeAwaited();
             runChecks();
         }
-        log.summary().administered(administered().size());
+        if (world.script().isAdministered()) {
+            log.totals().injected("administration", administered().size());
+        }
     }
 
     private void settle(Duration settle) {
         long healedNanos = timeline.nowNanos();
         cluster.healAll();
-        cluster.operators().forEach(SimulatedOperator::windUp);
+        cluster.operators().windUp();
         advance(healedNanos + settle.toNanos() / RESTART_SHARE);
         cluster.restartStopped(List.of());
         advance(healedNanos + settle.toNanos());
         if (!isPhaseOver) {
-            cluster.operators().forEach(SimulatedOperator::requireRecovered);
+            requireOperatorsToFinish("the settling time");
         }
+    }
+
+    private void requireOperatorsToFinish(String limit) {
+        cluster.operators().unfinished().ifPresent(missing -> {
+            throw new NoRecovery("the cluster has not recovered within " + limit + ": " + missing);
+        });
     }
 
     /** Heals a majority of each role, and keeps the others out of service until the probes have decided. */
@@ -479,15 +491,24 @@ public final class SimulationRun<M> {
             throw new IllegalStateException(
                     "healMajorityFirst needs probes: call requireService before the cluster has settled");
         }
-        var groups = Stream.concat(
-                        Stream.of(nodeIds()),
-                        simulation.roles().others().stream().map(SimulatedRole::nodeIds))
+        var groups = world.script().groups().stream()
+                .map(ScenarioScript.Group::founders)
                 .filter(group -> group.size() >= FaultTarget.QUORUM_GROUP_MIN)
                 .filter(group -> !cluster.outagesOf(group.getFirst()).isEmpty())
                 .toList();
-        if (groups.isEmpty() || !cluster.operators().isEmpty()) {
+        if (groups.isEmpty() || world.script().isAdministered()) {
             throw new IllegalStateException("healMajorityFirst needs at least 3 nodes in a role that allows faults, and"
                     + " cannot be combined with administration, which changes what a majority is");
+        }
+        if (!cluster.operators().isEmpty()) { // a minority can be spared only when all members are back
+            cluster.healAll();
+            cluster.operators().windUp();
+            advance(timeline.nowNanos() + LAST_REPLIES.toNanos());
+            cluster.restartStopped(List.of());
+            advanceWhile(
+                    () -> cluster.operators().unfinished().isPresent(),
+                    timeline.nowNanos() + simulation.recoveryLimitNanos() + agenda.backoffNanos());
+            requireOperatorsToFinish("the recovery limit");
         }
         var chance = streams.fork("minority");
         var faulty = groups.stream()
@@ -559,6 +580,9 @@ public final class SimulationRun<M> {
     private void advanceWhile(BooleanSupplier continues, long untilNanos) {
         do {
             log.requireNoNodeFailure();
+            if (++steps >= stepsMax) {
+                throw new Livelock("the run has reached its limit of " + stepsMax + " steps");
+            }
             budget.exceeded().ifPresent(livelock -> {
                 timeline.recorder().ifPresent(recorder -> recorder.aborted(livelock));
                 throw new Livelock(livelock);

@@ -6,6 +6,7 @@ import dev.gyre.core.harness.ShrinkBudget;
 import dev.gyre.core.nemesis.ScheduledFault;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -15,6 +16,11 @@ import org.junit.jupiter.api.Test;
 class ShrinkerTest {
     /** A script of nothing but faults, whose length cannot change. */
     private record OnlyFaults(List<ScheduledFault> faults) implements Shrinkable<OnlyFaults> {
+        @Override
+        public OnlyFaults withPlanned(LongPredicate keepsNanos) {
+            return this;
+        }
+
         @Override
         public long timeLimitNanos() {
             return 100;

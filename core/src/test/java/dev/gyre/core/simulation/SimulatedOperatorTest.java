@@ -22,6 +22,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the operator on a service that keeps its members in this test, and records how its nodes are started. */
@@ -36,6 +37,7 @@ class SimulatedOperatorTest {
     private Duration recovery = Duration.ZERO;
 
     private int refusals;
+    private boolean isFounded;
 
     record Ping() {}
 
@@ -46,7 +48,7 @@ class SimulatedOperatorTest {
         starts.add(new Start(node.nodeId(), node.nowNanos(), isEmpty, node.nodeIds(), node.arguments()));
         node.storage().open("data");
         var unused = node.storage().sync();
-        long readyNanos = isEmpty && node.nowNanos() > 0 ? node.nowNanos() + recovery.toNanos() : 0;
+        long readyNanos = isEmpty && (isFounded || node.nowNanos() > 0) ? node.nowNanos() + recovery.toNanos() : 0;
         SimulationHooks.of(node).administer(new Administration() {
             @Override
             public Promise<Members> members() {
@@ -231,5 +233,65 @@ class SimulatedOperatorTest {
 
         assertThatThrownBy(() -> simulation.run(1, run -> {}))
                 .hasMessageContainingAll("cannot be administered", "SimulationHooks.of(node).administer");
+    }
+
+    @Test
+    void membershipTakesMembersOutWithoutRestartsAndBringsAllBack() {
+        var sizes = new TreeSet<Integer>();
+        var simulation = Simulation.of(Ping.class, this::member).nodes(3).nemesis("membership");
+        for (long seed = 1; seed <= 10; seed++) {
+            refusals = 3;
+            simulation.run(seed, run -> {
+                found(run);
+                run.every(Duration.ofMillis(100), () -> sizes.add(voters.size()));
+                run.check(() -> assertThat(Stream.of(run.nodeIds(), List.copyOf(voters)))
+                        .containsOnly(FOUNDERS));
+            });
+            assertThat(starts).isEmpty();
+        }
+
+        assertThat(sizes)
+                .as("a single voter remains when a removal overtakes an addition")
+                .containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void wipeByNameWaitsUntilTheLastMemberHasCaughtUp() {
+        recovery = ofSeconds(5);
+        var gaps = new ArrayList<Long>();
+        var simulation = Simulation.of(Ping.class, this::member).nemesis("wipe").chaos(ofSeconds(60));
+        for (long seed = 1; seed <= 5; seed++) {
+            var wipes = new ArrayList<Long>(); // in the time of the run, because a node's clock restarts with it
+            isFounded = false;
+            simulation.run(seed, run -> {
+                found(run);
+                isFounded = true;
+                run.every(Duration.ofMillis(10), () -> {
+                    while (wipes.size() < starts.size()) {
+                        wipes.add(run.nowNanos());
+                    }
+                });
+            });
+            assertThat(starts).allMatch(Start::isEmpty);
+            for (int i = 1; i < wipes.size(); i++) {
+                gaps.add(wipes.get(i) - wipes.get(i - 1));
+            }
+        }
+
+        assertThat(gaps)
+                .isNotEmpty()
+                .allMatch(gap -> gap >= recovery.minusMillis(10).toNanos());
+    }
+
+    @Test
+    void faultThatNoRoleSupportsIsAWrongCallInAnySeed() {
+        var simulation = Simulation.<Ping, Void>of(Ping.class, node -> (event, network) -> {})
+                .nemesis("all", "wipe");
+        for (long seed = 1; seed <= 6; seed++) {
+            var one = simulation.seeds(List.of(seed));
+            assertThatThrownBy(() -> one.test(run -> {}))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("do not support the fault wipe");
+        }
     }
 }

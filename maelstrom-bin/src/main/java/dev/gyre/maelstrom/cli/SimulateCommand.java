@@ -13,13 +13,11 @@ import dev.gyre.maelstrom.report.RunReport;
 import dev.gyre.maelstrom.store.RunArguments;
 import dev.gyre.maelstrom.store.StoreFolder;
 import dev.gyre.workloads.engine.RunObserver;
-import dev.gyre.workloads.result.SweepSummary;
-import dev.gyre.workloads.shrink.FailedRun;
-import dev.gyre.workloads.shrink.Script;
+import dev.gyre.workloads.engine.Script;
+import dev.gyre.workloads.result.Story;
+import dev.gyre.workloads.result.SweepVerdict;
 import dev.gyre.workloads.shrink.ScriptFile;
 import dev.gyre.workloads.shrink.ScriptRunner;
-import dev.gyre.workloads.shrink.Shrunk;
-import dev.gyre.workloads.sweep.SweepTotals;
 import dev.gyre.workloads.text.Phrases;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,7 +49,7 @@ import picocli.CommandLine.Spec;
             "",
             "The first failing seed is run again to store its results, history, messages and charts"
                     + " in store/latest, where maelstrom replay finds them. The run is then shrunk, as by"
-                    + " maelstrom shrink. Exit codes are the same as for maelstrom test.",
+                    + " maelstrom shrink. A sweep that passes stores nothing, except with --seeds 1. Exit codes are the same as for maelstrom test.",
             "",
             "Example: maelstrom simulate -w broadcast --bin broadcast --node-count 5 --nemesis partition --latency 50"
                     + " --seeds 200"
@@ -168,14 +166,19 @@ final class SimulateCommand extends Subcommand {
             sweep.learn();
         }
         sweep.reportProgress(console.progressEveryNanos(), console::progress);
-        var totals = new SweepTotals(findingRules());
-        var invalid = sweep.runInParallel(cores, totals::add);
-        invalid.map(seed -> seed.trial().observations().findingLines(false))
-                .orElseGet(totals.summary()::findingLines)
+        var summary = new SweepVerdict(findingRules());
+        var invalid = sweep.runInParallel(
+                cores,
+                seed -> summary.add(seed, seed.trial().simulated(), seed.trial().results()));
+        invalid.flatMap(seed -> seed.trial().run().wrongCall()).ifPresent(problem -> {
+            throw new UsageError(problem);
+        });
+        invalid.map(seed -> seed.trial().simulated().observations().findingLines(false))
+                .orElseGet(summary::findingLines)
                 .forEach(finding -> console.note("Warning: " + finding));
         return invalid.isPresent()
                 ? console.withProgress(() -> failed(nodes, invalid.get(), sweep.passed()))
-                : sumUp(nodes, sweep, totals, first);
+                : sumUp(nodes, sweep, summary, first);
     }
 
     /**
@@ -249,10 +252,9 @@ final class SimulateCommand extends Subcommand {
     }
 
     /** Reports a sweep in which no single seed was invalid. */
-    private Score sumUp(ProgramToSimulate nodes, Sweep<?> sweep, SweepTotals totals, long first)
+    private Score sumUp(ProgramToSimulate nodes, Sweep<?> sweep, SweepVerdict summary, long first)
             throws IOException, InterruptedException {
         long wallNanos = sweep.elapsedNanos();
-        var summary = totals.summary();
         if (usesSecondJvm()) {
             summary.addSecondJvm(differenceInSecondJvm(nodes, first, Math.min(sweep.passed(), SecondJvm.SEEDS)));
         }
@@ -260,7 +262,7 @@ final class SimulateCommand extends Subcommand {
             summary.sentences().forEach(console::print);
             console.print("");
         }
-        console.print(totals.speed(wallNanos, cores));
+        console.print(summary.speed(wallNanos, cores));
         console.print("");
         summary.lines().forEach(console::print);
         var example = summary.failingSeed();
@@ -273,6 +275,9 @@ final class SimulateCommand extends Subcommand {
             console.print("See " + report.folder().resolve(RunReport.INDEX));
             printReplay("Run it again:", report.folder());
             console.print("");
+        } else if (sweeping.length().maxSeeds() == 1) { // whoever asks for a single seed wants to look at it
+            var report = record(settings(nodes, first), nodes, Optional.empty());
+            console.print("See " + report.folder().resolve(RunReport.INDEX));
         }
         return new Score(summary.validity(), summary::worst);
     }
@@ -294,7 +299,7 @@ final class SimulateCommand extends Subcommand {
             console.progress("shrinking the failure of seed " + seed.number());
             shrunk = shrink(report.folder().path(), settings, nodes, Optional.empty(), seed.trial(), budget);
         }
-        shrunk.map(it -> FailedRun.briefly(it.run(), it.results()))
+        shrunk.map(it -> Story.briefly(it.run(), it.results()))
                 .orElse(seed.trial().results().sentences())
                 .forEach(console::print);
         console.print("");
@@ -303,7 +308,7 @@ final class SimulateCommand extends Subcommand {
                 + report.folder().resolve(RunReport.INDEX));
         console.print(settings.describeWorld());
         if (!isSame) {
-            console.print(SweepSummary.notDeterministic(seed.number()));
+            console.print(SweepVerdict.notDeterministic(seed.number()));
             var subject = subject(settings, nodes);
             Sweep.difference(subject.transcribe(), subject.transcribe())
                     .ifPresent(text -> console.print("The first difference: " + text));
@@ -380,15 +385,17 @@ final class SimulateCommand extends Subcommand {
             ScriptRunner.Outcome before,
             ShrinkBudget budget)
             throws IOException {
-        var shrunk = Shrunk.of(subject(settings, nodes), before, script(folder.resolve(RunReport.SHRUNK)), budget);
+        var shrunk = subject(settings, nodes)
+                .failed(script, before)
+                .shrink(script(folder.resolve(RunReport.SHRUNK)), budget);
         if (shrunk.isEmpty()) {
             return Optional.empty();
         }
-        console.progress(
-                "storing the shrunk run: " + shrunk.get().after().script().describeSize());
+        var smallest = Optional.of(shrunk.get().trial().script());
+        var heading = smallest.get().describeShrinking(before.script());
+        console.progress("storing the shrunk run: " + smallest.get().describeSize());
         var inner = new StoreFolder(Files.createDirectories(folder.resolve(RunReport.SHRUNK)));
         Files.createDirectories(inner.resolve(StoreFolder.LOGS));
-        var smallest = Optional.of(shrunk.get().after().script());
         var runner = new TestRunner(store, console);
         var report = runner.simulate(settings, arguments(settings), nodes.program(), smallest, inner);
         if (report.failure().isPresent()) {
@@ -396,12 +403,12 @@ final class SimulateCommand extends Subcommand {
                     new StoreFolder(folder),
                     script.map(given -> settings.following(given, nodes.program()))
                             .orElse(settings),
-                    shrunk.get().before(),
-                    report.failure().get().shrunk(shrunk.get().heading()));
+                    before,
+                    report.failure().get().shrunk(heading));
         }
-        var lines = new ArrayList<>(List.of(shrunk.get().heading() + ":"));
+        var lines = new ArrayList<>(List.of(heading + ":"));
         lines.addAll(withPage(report, settings, nodes, smallest).steps());
-        if (!shrunk.get().isMinimal()) {
+        if (budget.isSpent()) {
             lines.addAll(stoppedAtLimit(folder));
         }
         return Optional.of(report.with(lines));
@@ -431,7 +438,7 @@ final class SimulateCommand extends Subcommand {
             console.print("This run cannot be shrunk: its history is not invalid, or the failure is not reproducible.");
             return ExitCode.UNKNOWN;
         }
-        FailedRun.briefly(report.get().run(), report.get().results()).forEach(console::print);
+        Story.briefly(report.get().run(), report.get().results()).forEach(console::print);
         console.print("");
         printShrunk(report.get());
         console.print("");

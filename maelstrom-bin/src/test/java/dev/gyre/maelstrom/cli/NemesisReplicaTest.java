@@ -6,6 +6,8 @@ import dev.gyre.testsupport.Effort;
 import dev.gyre.testsupport.EveryCommit;
 import dev.gyre.testsupport.Slow;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the faults that wipe disks and change the membership. */
 class NemesisReplicaTest extends CommandLineTest {
@@ -50,13 +52,15 @@ class NemesisReplicaTest extends CommandLineTest {
                 .isZero();
     }
 
-    @Test
-    void nodeWithoutTheAdminProtocolIsNamed() {
-        assertThat(command("simulate -w echo --bin echo --nemesis membership --seeds 1 --no-shrink"))
-                .isOne();
+    @ParameterizedTest
+    @ValueSource(strings = {"membership", "wipe"})
+    void faultThatTheNodesDoNotSupportIsAWrongCallInAnySeed(String fault) {
+        for (int seed = 1; seed <= 6; seed++) {
+            assertThat(command("simulate -w echo --bin echo --nemesis all," + fault + " --seeds 1 --seed " + seed))
+                    .isEqualTo(ExitCode.USAGE);
+        }
 
-        assertThat(out())
-                .containsPattern("Node n. does not support the fault membership")
-                .contains("remove membership from --nemesis");
+        assertThat(err()).contains("do not support the fault " + fault);
+        assertThat(store().resolve("latest")).doesNotExist();
     }
 }

@@ -35,6 +35,19 @@ class SimulateCommandTest extends CommandLineTest {
                 .containsPattern("\n  partition +\\d+ +3  without effect: the nodes sent each other no message\n")
                 .contains("sometimes \"is busy\" held in 3 seeds")
                 .contains("1 seed ran twice, with the same messages");
+        assertThat(store().resolve("latest")).doesNotExist();
+    }
+
+    @Test
+    @EveryCommit
+    void singleSeedIsStoredAlthoughItPasses() {
+        assertThat(command("simulate -w echo --bin echo --time-limit 2 --seeds 1 --seed 7"))
+                .as(out())
+                .isZero();
+
+        assertThat(result("/valid?")).isEqualTo("true");
+        assertThat(out()).contains("index.html");
+        assertThat(command("replay " + store().resolve("latest"))).as(out()).isZero();
     }
 
     @Test
@@ -60,7 +73,11 @@ class SimulateCommandTest extends CommandLineTest {
 
     @Test
     void sweepWhoseFaultsWereNeverInjectedIsUnknown() {
-        assertThat(command(misbehaving("1", "--nemesis wipe"))).as(out()).isEqualTo(ExitCode.UNKNOWN);
+        assertThat(
+                        command(
+                                "simulate -w lin-kv --bin lin-kv --node-count 1 --time-limit 3 --rate 20 --seeds 2 --nemesis wipe"))
+                .as(out())
+                .isEqualTo(ExitCode.UNKNOWN);
 
         assertThat(out())
                 .startsWith("The fault wipe was requested, but never injected.")

@@ -6,10 +6,10 @@ import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.search.FaultSelection;
 import dev.gyre.core.search.World;
 import dev.gyre.core.simulation.Latency;
+import dev.gyre.core.simulation.Layout;
+import dev.gyre.core.simulation.Operators;
 import dev.gyre.core.simulation.RandomStreams;
-import dev.gyre.workloads.engine.Layout;
 import dev.gyre.workloads.engine.RunPlan;
-import dev.gyre.workloads.operator.OperatorFaults;
 import dev.gyre.workloads.operator.Rescaler;
 import dev.gyre.workloads.result.Availability;
 import dev.gyre.workloads.spec.Topology;
@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.function.IntUnaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A test as its user has specified it, by flags or in Java. Whatever it leaves open comes from a {@link World}.
@@ -29,6 +30,10 @@ import java.util.stream.IntStream;
  * @param workload the name of a known workload
  */
 public record TestSpec(String workload, Cluster cluster, Load load, Checks checks) {
+    /** The faults that a workload can have besides those of {@link Faults}. */
+    public static final List<String> FURTHER_FAULTS =
+            Stream.concat(Operators.FAULTS.stream(), Stream.of(Rescaler.NAME)).toList();
+
     private static final double NANOS_PER_SECOND = 1e9;
     private static final long STRICT_FINAL_WAIT_NANOS = 2_000_000_000L;
 
@@ -48,21 +53,20 @@ public record TestSpec(String workload, Cluster cluster, Load load, Checks check
             boolean hasOwnLatency,
             FaultSelection faults,
             Optional<Duration> nemesisInterval) {
-        /** Rejects the faults of an operator, who knows only one cluster, in an application. */
+        /** Rejects rescales in an application, because any node may be asked for one. */
         public Cluster {
-            for (var fault : OperatorFaults.names()) {
-                if (application.isPresent() && faults.names().contains(fault)) {
-                    throw new IllegalArgumentException(
-                            "the fault " + fault
-                                    + " acts on one cluster, and not on an application; remove it, or test that role's service alone");
-                }
+            if (application.isPresent() && faults.names().contains(Rescaler.NAME)) {
+                throw new IllegalArgumentException(
+                        "the fault " + Rescaler.NAME
+                                + " acts on one cluster, and not on an application; remove it, or test that role's service alone");
             }
         }
 
         /** Returns the number of nodes in the largest role, unless each seed draws it. */
         public Optional<Integer> largestRole() {
-            return nodes.flatMap(ids -> new Layout(ids, application)
-                    .clusters().stream().map(List::size).max(Integer::compare));
+            return nodes.flatMap(ids -> Layout.of(ids, application).clusters().stream()
+                    .map(List::size)
+                    .max(Integer::compare));
         }
     }
 
@@ -140,7 +144,7 @@ public record TestSpec(String workload, Cluster cluster, Load load, Checks check
 
     private RunPlan.FaultPlan faults(World world, List<String> chosen, List<String> allowed) {
         return new RunPlan.FaultPlan(
-                chosen.stream().map(OperatorFaults::named).toList(),
+                chosen.stream().map(Operators::named).toList(),
                 cluster.faults.names().contains(Rescaler.NAME),
                 nanos(cluster.nemesisInterval, world.nemesisIntervalSeconds()),
                 cluster.faults.named().stream()

@@ -6,16 +6,16 @@ import dev.gyre.core.explain.Reporting;
 import dev.gyre.core.harness.ShrinkBudget;
 import dev.gyre.core.search.ClusterSpec;
 import dev.gyre.core.search.PassReport;
+import dev.gyre.core.search.Program;
 import dev.gyre.core.search.Subject;
 import dev.gyre.core.search.Sweep;
+import dev.gyre.core.search.SweepTotals;
 import dev.gyre.core.simulation.SimulationFailure;
 import dev.gyre.workloads.engine.RunObserver;
-import dev.gyre.workloads.result.SweepSummary;
-import dev.gyre.workloads.shrink.FailedRun;
+import dev.gyre.workloads.result.Story;
+import dev.gyre.workloads.result.SweepVerdict;
 import dev.gyre.workloads.shrink.ScriptRunner;
 import dev.gyre.workloads.shrink.ScriptRunner.Outcome;
-import dev.gyre.workloads.shrink.Shrunk;
-import dev.gyre.workloads.simulate.Program;
 import dev.gyre.workloads.text.Phrases;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -23,6 +23,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /** Runs a workload for a {@code Simulation}. Not thread-safe. */
@@ -30,21 +31,16 @@ public final class WorkloadSubject implements Subject<Outcome> {
     private final TestSpec spec;
     private final Program<?, ?> program;
     private final Optional<LongFunction<String>> replayCommand;
-    private final SweepTotals totals;
+    private final SweepVerdict summary;
+    private final Consumer<SweepTotals> onSummary;
     private final PassReport report;
 
     /** Creates the subject of one sweep. */
-    public <M, S> WorkloadSubject(TestSpec spec, ClusterSpec<M, S> cluster) {
+    public WorkloadSubject(TestSpec spec, ClusterSpec cluster) {
         this.spec = spec;
-        this.program = new Program<>(
-                cluster.payloads(),
-                cluster.factory(),
-                cluster.arguments(),
-                cluster.invariants(),
-                cluster.stepBudget(),
-                cluster.findingRules(),
-                cluster.beforeEachRun());
-        this.totals = new SweepTotals(cluster.findingRules());
+        this.program = cluster.program();
+        this.summary = new SweepVerdict(program.findingRules());
+        this.onSummary = cluster.onSummary();
         this.report = cluster.report();
         this.replayCommand = cluster.replayCommand();
     }
@@ -85,42 +81,45 @@ public final class WorkloadSubject implements Subject<Outcome> {
 
     @Override
     public void count(Sweep.Seed<Outcome> passed) {
-        totals.add(passed);
+        summary.add(passed, passed.trial().simulated(), passed.trial().results());
     }
 
     @Override
     public SimulationFailure explain(Sweep.Seed<Outcome> failed, Optional<ShrinkBudget> budget, Reporting reporting) {
+        failed.trial().run().wrongCall().ifPresent(problem -> {
+            throw new IllegalArgumentException(problem);
+        });
         long seed = failed.number();
-        var runner = runner(seed);
+        var whole = runner(seed).failed(Optional.empty(), failed.trial());
         var command = replayCommand.map(it -> it.apply(seed));
-        var shrunk = budget.flatMap(it -> Shrunk.of(runner, failed.trial(), Optional.empty(), it));
-        var outcome = shrunk.map(Shrunk::after).orElse(failed.trial());
+        var shrunk = budget.flatMap(it -> whole.shrink(Optional.empty(), it));
+        var outcome = shrunk.orElse(whole).trial();
         var sentences = new ArrayList<>(
                 shrunk.isPresent()
-                        ? FailedRun.briefly(outcome.run(), outcome.results())
+                        ? Story.briefly(outcome.run(), outcome.results())
                         : outcome.results().sentences());
-        sentences.addAll(PassReport.section(outcome.observations().findingLines(false)));
+        sentences.addAll(PassReport.section(outcome.simulated().observations().findingLines(false)));
         var verdict = String.join("\n", sentences);
         var lines = new ArrayList<>(List.of("seed " + seed + " fails", verdict, ""));
-        shrunk.ifPresent(it -> lines.add(it.heading() + ":"));
-        var explanation = reporting.explain(shrunk.map(Shrunk::smallest)
-                .orElseGet(() -> new FailedRun(runner, Optional.empty(), outcome.run(), outcome.results())));
+        shrunk.ifPresent(it ->
+                lines.add(outcome.script().describeShrinking(failed.trial().script()) + ":"));
+        var explanation = reporting.explain(shrunk.orElse(whole));
         if (explanation.isPresent()) {
             lines.addAll(ConsoleReport.lines(explanation.get()));
             lines.add("");
             lines.add(reporting.writePage(explanation.get(), seed, verdict, command, budget));
         } else {
-            lines.add(SweepSummary.notDeterministic(seed));
+            lines.add(SweepVerdict.notDeterministic(seed));
         }
         command.ifPresent(it -> lines.add("Replay: " + it));
         var failure = new SimulationFailure(seed, String.join("\n", lines));
-        outcome.thrown().ifPresent(failure::initCause);
+        outcome.simulated().thrown().ifPresent(failure::initCause);
         return failure;
     }
 
     @Override
     public void conclude(boolean hasSeveralSeeds) {
-        var summary = totals.summary();
+        onSummary.accept(summary.totals());
         var table = String.join("\n", summary.lines());
         if (hasSeveralSeeds && summary.validity() != Validity.VALID) {
             var sentences = new ArrayList<>(summary.sentences());
