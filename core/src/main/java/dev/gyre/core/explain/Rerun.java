@@ -1,6 +1,5 @@
 package dev.gyre.core.explain;
 
-import dev.gyre.core.harness.Lineage;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
@@ -41,8 +40,8 @@ public final class Rerun {
         return atNanos <= sharedNanos;
     }
 
-    /** Returns the change of the random numbers, unless the run is repeated exactly. */
-    public Optional<Lineage.Branch> branch() {
-        return recorder.isPresent() ? Optional.empty() : Optional.of(new Lineage.Branch(sharedNanos, future));
+    /** Returns the number that selects the random numbers after the shared part. */
+    public int future() {
+        return future;
     }
 }

@@ -74,15 +74,14 @@ public final class RecoveryCheck {
     /**
      * Starts the check.
      *
-     * @param healed the nodes that must serve
-     * @param faulty the nodes that must serve only if they report that they are ready
+     * @param nodes the nodes that must serve
+     * @param faulty the nodes of any role that stay faulty. They must serve only if they report that they are ready
      * @return a promise of the violation, which is empty if there is none
      */
     public static Promise<Optional<Violation>> start(
-            Cluster cluster, List<String> healed, List<String> faulty, long limitNanos) {
-        var check = new RecoveryCheck(cluster, limitNanos, faulty, healed.size() + faulty.size() + 1);
-        healed.forEach(node -> check.probe(node, true));
-        faulty.forEach(node -> check.probe(node, false));
+            Cluster cluster, List<String> nodes, List<String> faulty, long limitNanos) {
+        var check = new RecoveryCheck(cluster, limitNanos, faulty, nodes.size() + 1);
+        nodes.forEach(node -> check.probe(node, !faulty.contains(node)));
         check.decided();
         return check.verdict;
     }

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * the steps after which to apply it, such as "restart a node whenever it has voted". The rules stay the same throughout
  * the run, so a seed that has drawn a harmful combination tries it many times. This follows PCT (Burckhardt and
  * others, 2010) in making few random choices per run, and Mallory (Meng and others, 2023) in reacting to the nodes.
- * A seed that continues another run {@linkplain #changeCourse draws new rules} where it branches.
  *
  * <p>Faults without pause would leave nothing to corrupt, and nobody to see the damage. So a run consists of episodes
  * with a limited number of strikes, and the next begins when clients have been served again. A settled cluster does
@@ -42,9 +41,6 @@ final class Guide {
 
     /** One run in this many prompts the clients of all nodes at once, so that requests race with each other. */
     private static final int RUNS_PER_CROWD = 6;
-
-    /** A future with a burst of requests prompts the clients of all nodes this often in its first second. */
-    private static final int PROMPTS_PER_BURST = 8;
 
     /** One in this many changes of a folder prompts clients, so that the state changes while a snapshot is written. */
     private static final int FILE_MOMENTS_PER_PROMPT = 3;
@@ -121,7 +117,6 @@ final class Guide {
                 .flatMap(numbers -> Straggler.draw(target, faults, numbers, prompt))
                 .orElse(null);
         if (straggler != null) {
-            seesaw = null;
             return;
         }
         // Nodes with traffic of their own mostly have quorums. Others may just as well be shards.
@@ -141,37 +136,6 @@ final class Guide {
         repliesPerEpisode = Draws.oneOf(random, swings ? List.of(2, 2, 3, 8) : List.of(8, 24));
         if (!swings && !rules.isEmpty()) {
             Draws.oneOf(random, rules).strikeAtRandom(); // so that the run has a fault even if no moment comes
-        }
-    }
-
-    /**
-     * Begins another future of the run, with new rules for any of the allowed faults, because the run has survived the old
-     * ones. It may also send many requests, to see what the present state does to them.
-     *
-     * @param switches returns the switch of a fault
-     */
-    void changeCourse(Function<String, FaultSwitch> switches) {
-        if (isStopped || !hasDrawn) {
-            return;
-        }
-        for (var fault : faults.values()) {
-            if (fault.isActive()) {
-                new Sequence(agenda).after(Tactic.Span.LONG.drawNanos(random), fault::end);
-            }
-        }
-        faults.clear();
-        var allowed = Tactic.faults().stream().filter(target::allows).toList();
-        Faults.drawGuided(allowed, random).forEach(name -> faults.put(name, switches.apply(name)));
-        rules.clear();
-        drawRules();
-        strikesLeft = strikesPerEpisode;
-        if (random.nextInt(3) > 0) {
-            unsettle(random.nextBoolean() ? leader() : Draws.oneOf(random, target.nodes()));
-        }
-        for (int left = random.nextBoolean() ? PROMPTS_PER_BURST : 0; left > 0; left--) {
-            agenda.after(
-                    (long) Draws.logUniform(random, 1e7, 1e9),
-                    () -> target.nodes().forEach(prompt));
         }
     }
 

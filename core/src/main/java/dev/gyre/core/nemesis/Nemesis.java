@@ -121,31 +121,6 @@ public final class Nemesis {
         var started = new Guide(target, aimed, random.fork("guide"), stragglerRandom, () -> hasMajority, prompt);
         guide = Optional.of(started);
         started.start();
-        for (var branch : random.lineage().branches()) {
-            agenda.timeline().at(branch.afterNanos() + 1, () -> started.changeCourse(this::switchOf));
-        }
-    }
-
-    /** Returns a switch that registers its fault only when that begins, as in a run that follows the script of this one. */
-    private FaultSwitch switchOf(String name) {
-        return new FaultSwitch() {
-            @Override
-            public void begin(List<String> what) {
-                injector(Faults.named(name).orElseThrow()).begin(what);
-            }
-
-            @Override
-            public void end() {
-                if (isActive()) {
-                    injector(Faults.named(name).orElseThrow()).end();
-                }
-            }
-
-            @Override
-            public boolean isActive() {
-                return inForce.containsKey(name);
-            }
-        };
     }
 
     /**

@@ -14,10 +14,9 @@ public interface Subject<T extends Trial> {
     /**
      * Runs a seed, and returns its failure instead of throwing it.
      *
-     * @param learns whether to find the {@linkplain Trial#reached features} of the run
      * @param showsOutput whether the nodes' log goes to the console
      */
-    T run(long seed, boolean transcribes, boolean learns, boolean showsOutput);
+    T run(long seed, boolean transcribes, boolean showsOutput);
 
     /** Adds a seed that has passed to the summary. */
     void count(Sweep.Seed<T> passed);

@@ -25,7 +25,9 @@ public final class SweepTotals {
     private final Observations observations = new Observations();
     private int seeds;
     private int repeated;
+    private boolean hasRequested;
     private boolean hasServed;
+    private boolean isProbing;
 
     private record Injections(long count, int seeds) {
         Injections plus(Injections other) {
@@ -60,13 +62,20 @@ public final class SweepTotals {
                 ? Outcomes.OK
                 : outcome instanceof Outcome.Unknown ? Outcomes.UNKNOWN : Outcomes.FAILED;
         operations.merge(type, one, Outcomes::plus);
-        hasServed |= RecoveryCheck.isServed(outcome);
+        hasRequested |= !isProbing;
+        hasServed |= !isProbing && RecoveryCheck.isServed(outcome);
+    }
+
+    /** Sets whether the operations that end are probes of liveness, which a node may serve without doing any work. */
+    public void setProbing(boolean probes) {
+        isProbing = probes;
     }
 
     /** Adds a seed, given the totals and the observations of its first run. */
     public void add(Sweep.Seed<?> seed, SweepTotals run, Observations observed) {
         seeds++;
         repeated += seed.isRepeated() ? 1 : 0;
+        hasRequested |= run.hasRequested;
         hasServed |= run.hasServed;
         run.faults.forEach((fault, injections) -> faults.merge(fault, injections, Injections::plus));
         run.committed.forEach(this::committed);
@@ -122,9 +131,9 @@ public final class SweepTotals {
         return outcomes == null ? 0 : outcomes.ok;
     }
 
-    /** Returns whether an operation succeeded, or failed because of the stored value. */
-    public boolean hasServed() {
-        return hasServed;
+    /** Returns whether there were operations besides probes, and none succeeded or failed because of the stored value. */
+    public boolean hasNeverServed() {
+        return hasRequested && !hasServed;
     }
 
     /** Returns the tables of the operations, the faults, the checks and the assertions, each followed by an empty line. */

@@ -11,7 +11,4 @@ public interface Trial {
 
     /** Returns the events of the run, if a transcript was requested. */
     Optional<Transcript> transcript();
-
-    /** Returns the features of the run, if they were requested and a search can continue it. */
-    List<Coverage.Reached> reached();
 }

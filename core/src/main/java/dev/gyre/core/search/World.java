@@ -135,8 +135,7 @@ public record World(
     }
 
     /**
-     * Returns a world as {@link #orGuided} does, for a workload. Its guided runs vary in length and load, and one that continues
-     * another lasts beyond its last branch.
+     * Returns a world as {@link #orGuided} does, for a workload. Its guided runs vary in length and load.
      */
     public World orPaced(RandomStreams streams) {
         var random = streams.fork("paced world");
@@ -146,12 +145,12 @@ public record World(
             return this;
         }
         var pace = Draws.oneOf(random, isEarly ? PACES.subList(0, 2) : PACES);
-        return guided(random, new Pace(pace.load, streams.lineage().lastBranchNanos() / 1e9 + pace.seconds));
+        return guided(random, pace);
     }
 
     /** Returns whether a seed is among those with which most sweeps end. They are too few to spend any on rare coincidences. */
     public static boolean isEarly(RandomStreams streams) {
-        return streams.lineage().root() >= 0 && streams.lineage().root() <= EARLY_SEEDS;
+        return streams.seed() >= 0 && streams.seed() <= EARLY_SEEDS;
     }
 
     private World guided(RandomGenerator random, Pace pace) {

@@ -3,7 +3,6 @@ package dev.gyre.core.simulation;
 import dev.gyre.core.audit.Observations;
 import dev.gyre.core.audit.UnexplainedFinding;
 import dev.gyre.core.explain.Blame;
-import dev.gyre.core.search.Coverage;
 import dev.gyre.core.search.ScriptedTrial;
 import java.time.Duration;
 import java.util.List;
@@ -40,11 +39,6 @@ record Attempt(
     @Override
     public Optional<Transcript> transcript() {
         return log.transcript();
-    }
-
-    @Override
-    public List<Coverage.Reached> reached() {
-        return log.reached();
     }
 
     @Override

@@ -3,7 +3,6 @@ package dev.gyre.core.simulation;
 import dev.gyre.core.Internal;
 import dev.gyre.core.explain.Rerun;
 import dev.gyre.core.harness.Dice;
-import dev.gyre.core.harness.Lineage;
 import dev.gyre.core.harness.StableDice;
 import java.util.List;
 import java.util.Map;
@@ -26,42 +25,42 @@ public final class RandomStreams {
 
     private final long seed;
     private final boolean isStable;
-    private final Lineage lineage;
+    private final @Nullable Rerun rerun;
     private final @Nullable LongSupplier clock;
     private final Map<String, Dice> stableDice = new TreeMap<>();
 
     /** Creates the streams for {@code seed}, which may be any number. */
     public RandomStreams(long seed) {
-        this(seed, false, new Lineage(seed, List.of()), null);
+        this(seed, false, null, null);
     }
 
-    private RandomStreams(long seed, boolean isStable, Lineage lineage, @Nullable LongSupplier clock) {
+    private RandomStreams(long seed, boolean isStable, @Nullable Rerun rerun, @Nullable LongSupplier clock) {
         this.seed = seed;
         this.isStable = isStable;
-        this.lineage = lineage;
+        this.rerun = rerun;
         this.clock = clock;
     }
 
     /**
-     * Returns these streams with the seed read as a lineage, and with dice that are stable once they have a clock.
+     * Returns these streams with dice that are stable once they have a clock.
      *
      * @hidden
      * @since 0.5.0
      */
     @Internal
     public RandomStreams stable() {
-        return isStable ? this : new RandomStreams(seed, true, Lineage.of(seed), clock);
+        return isStable ? this : new RandomStreams(seed, true, rerun, clock);
     }
 
     /**
-     * Returns these streams for one run, and for one thread. Only such streams take the branches of their lineage.
+     * Returns these streams for one run, and for one thread. Only such streams can take another future.
      *
      * @hidden
      * @since 0.5.0
      */
     @Internal
     public RandomStreams on(Timeline timeline) {
-        return new RandomStreams(seed, isStable, lineage, timeline::nowNanos);
+        return new RandomStreams(seed, isStable, rerun, timeline::nowNanos);
     }
 
     /**
@@ -73,20 +72,7 @@ public final class RandomStreams {
     @Internal
     @SuppressWarnings("exports")
     public RandomStreams varying(Rerun repeated) {
-        var branches = Stream.concat(lineage.branches().stream(), repeated.branch().stream());
-        return new RandomStreams(seed, isStable, new Lineage(lineage.root(), branches.toList()), clock);
-    }
-
-    /**
-     * Returns the root of the seed, and the times at which the numbers change.
-     *
-     * @hidden
-     * @since 0.5.0
-     */
-    @Internal
-    @SuppressWarnings("exports")
-    public Lineage lineage() {
-        return lineage;
+        return new RandomStreams(seed, isStable, repeated, clock);
     }
 
     /** Returns the seed. */
@@ -125,24 +111,18 @@ public final class RandomStreams {
             hash = hash * 31 + purpose.charAt(i);
         }
         // One step of the generator mixes the sum well, so that related purposes share nothing.
-        return new SplittableRandom(lineage.root() ^ (hash * SPREAD)).nextLong();
+        return new SplittableRandom(seed ^ (hash * SPREAD)).nextLong();
     }
 
     private Dice branching(Dice source) {
         var time = clock;
-        if (time == null || lineage.branches().isEmpty()) {
+        var repeated = rerun;
+        if (time == null || repeated == null) {
             return source;
         }
-        var branches = lineage.branches().toArray(Lineage.Branch[]::new);
         return new Derived(source, () -> {
             long value = source.nextLong();
-            long nowNanos = time.getAsLong();
-            for (var branch : branches) {
-                if (nowNanos > branch.afterNanos()) {
-                    value = StableDice.mix(value + (branch.future() + 1) * SPREAD);
-                }
-            }
-            return value;
+            return repeated.shares(time.getAsLong()) ? value : StableDice.mix(value + (repeated.future() + 1) * SPREAD);
         });
     }
 

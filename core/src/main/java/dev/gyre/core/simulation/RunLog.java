@@ -3,10 +3,8 @@ package dev.gyre.core.simulation;
 import dev.gyre.core.Internal;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.explain.Rerun;
-import dev.gyre.core.harness.Lineage;
 import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.nemesis.Nemesis;
-import dev.gyre.core.search.Coverage;
 import dev.gyre.core.search.SweepTotals;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +30,6 @@ public final class RunLog {
     private boolean transcribesEveryState;
     private boolean isTraced = true;
     private boolean capturesOutput;
-    private Optional<Coverage> coverage = Optional.empty();
     private Optional<NodeFailure> nodeFailure = Optional.empty();
 
     /** An action of the operator, or a fault, for the failure report. */
@@ -82,22 +79,7 @@ public final class RunLog {
         }
         transcript().ifPresent(observers::add);
         rerun.flatMap(timeline::host).ifPresent(observers::add);
-        coverage.ifPresent(observers::add);
         return observers;
-    }
-
-    /** Makes this log find the features of its run, for a search. */
-    public void cover(Lineage lineage, long endNanos) {
-        coverage = Optional.of(new Coverage(timeline, lineage, endNanos));
-    }
-
-    void stepped(SimulatedNode<?, ?> node) {
-        coverage.ifPresent(it -> it.stepped(node));
-    }
-
-    /** Returns the features of the run, if this log has found them. */
-    public List<Coverage.Reached> reached() {
-        return coverage.map(Coverage::reached).orElse(List.of());
     }
 
     /** Makes this log keep what the nodes write to the console, instead of letting it through. */

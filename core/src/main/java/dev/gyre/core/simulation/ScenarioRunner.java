@@ -3,7 +3,6 @@ package dev.gyre.core.simulation;
 import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.audit.Observations;
 import dev.gyre.core.explain.Reporting;
-import dev.gyre.core.harness.Lineage;
 import dev.gyre.core.harness.ShrinkBudget;
 import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.search.FailedRun;
@@ -34,11 +33,8 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
     }
 
     @Override
-    public Attempt run(long seed, boolean transcribes, boolean learns, boolean showsOutput) {
+    public Attempt run(long seed, boolean transcribes, boolean showsOutput) {
         var runLog = transcribes ? RunLog.transcribed() : RunLog.plain();
-        if (learns) {
-            runLog.cover(Lineage.of(seed), simulation.chaos().toNanos());
-        }
         return attempt(new RandomStreams(seed), Optional.empty(), showsOutput ? runLog : runLog.capturingOutput());
     }
 
@@ -96,7 +92,7 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
         var unmet = totals.sometimes().unmet();
         // Without a served request, checks of safety pass whatever the nodes do. An unmet assertion of the test says
         // more.
-        if (hasSeveralSeeds && unmet.isEmpty() && !totals.operations().isEmpty() && !totals.hasServed()) {
+        if (hasSeveralSeeds && unmet.isEmpty() && totals.hasNeverServed()) {
             observations.add(
                     SimulationProblem.NEVER_SERVED.problem(
                             "no request was served in " + Wording.count(totals.seeds(), "seed")

@@ -398,20 +398,6 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         return incarnation == null ? Collections.emptyMap() : incarnation.hooks.parts;
     }
 
-    /**
-     * Passes the application's objects and the summaries of Gyre's components to two listeners, each with its name. It passes
-     * nothing while the node is down or in a slow step.
-     *
-     * @since 0.5.0
-     */
-    public void revealState(BiConsumer<String, Object> objects, BiConsumer<String, Map<String, Object>> summaries) {
-        if (incarnation != null && !isBusy()) {
-            incarnation.hooks.parts.forEach(
-                    (name, part) -> part.get().ifPresent(object -> objects.accept(name, object)));
-            incarnation.hooks.summaries.forEach((name, summary) -> summaries.accept(name, summary.get()));
-        }
-    }
-
     /** Returns how often the node has been started. */
     public int incarnation() {
         return incarnations;
@@ -714,7 +700,6 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         private final boolean runsNewerVersion = isUpgraded;
         private final Set<String> ledGroups = new TreeSet<>();
         private final Map<String, Supplier<Optional<?>>> parts = new LinkedHashMap<>();
-        private final Map<String, Supplier<Map<String, Object>>> summaries = new LinkedHashMap<>();
         private final Health health = new Health(timeline::nowNanos, Health.DEFAULT_STALL_TIMEOUT);
         private @Nullable Administration administration;
         private OptionalInt snapshotAfterBytes = OptionalInt.empty();
@@ -792,7 +777,6 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
 
         @Override
         public void show(String name, Supplier<Map<String, Object>> summary) {
-            summaries.put(name, summary);
             if (recorder != null) {
                 recorder.show(name, summary);
             }

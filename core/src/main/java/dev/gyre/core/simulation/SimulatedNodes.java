@@ -169,7 +169,6 @@ public final class SimulatedNodes {
             invariants.check(role, node).ifPresent(broken -> failed(node.id(), broken));
             if (isInCluster) {
                 steps.accept(node);
-                log.stepped(node);
             }
         }
 

@@ -440,8 +440,7 @@ public final class Simulation<M, S> {
 
     /**
      * Makes a sweep go on after its seeds, until it has taken this much real time. The further seeds count up from the
-     * last. The simulation also learns from its runs: some of the further seeds, which are
-     * large numbers, continue an earlier run from a rare state that it has reached. They replay like any other.
+     * last.
      *
      * @param limit the time, or zero to run only the seeds of the sweep, which is the default
      * @return this simulation
@@ -953,14 +952,10 @@ public final class Simulation<M, S> {
                 (seed, purpose) -> subject.run(
                         seed,
                         purpose != Sweep.Purpose.SINGLE || exported.contains(seed),
-                        goesOn,
                         isReplay && purpose != Sweep.Purpose.SECOND),
                 index -> index < count ? all.get(index) : lastSeed + 1 + index - count,
                 new Sweep.Length(count, goesOn ? Integer.MAX_VALUE : count, budget.toNanos()),
                 isReplay || goesOn || all.size() > 1 ? repeatEvery : 0);
-        if (goesOn) {
-            sweep.learn();
-        }
         sweep.reportProgress(PROGRESS_EVERY_NANOS, log::info);
         var failed = sweep.run(seed -> {
             requireDeterministic(seed);

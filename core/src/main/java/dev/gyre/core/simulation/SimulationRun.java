@@ -348,7 +348,7 @@ public final class SimulationRun<M> {
      */
     public void requireService(Function<String, ? extends Promise<?>> probe) {
         if (isSettled) {
-            check(() -> requireRecovery(probe, nodeIds(), List.of()));
+            check(() -> requireRecovery(probe, List.of()));
         } else {
             probes.add(probe);
         }
@@ -450,7 +450,7 @@ public final class SimulationRun<M> {
         advance(timeline.nowNanos() + LAST_REPLIES.toNanos());
         completeAwaited();
         long probesFromNanos = timeline.nowNanos();
-        probes.forEach(probe -> requireRecovery(probe, nodeIds(), List.of()));
+        probes.forEach(probe -> requireRecovery(probe, List.of()));
         if (!probes.isEmpty()) {
             timeline.recorder().ifPresent(recorder -> recorder.probesPassed(probesFromNanos));
         }
@@ -518,9 +518,7 @@ public final class SimulationRun<M> {
         faulty.forEach(node -> cluster.scripted().begin(Draws.oneOf(chance, cluster.outagesOf(node)), node));
         advance(timeline.nowNanos() + LAST_REPLIES.toNanos());
         cluster.restartStopped(faulty);
-        var healed = nodeIds().stream().filter(node -> !faulty.contains(node)).toList();
-        var impaired = faulty.stream().filter(nodeIds()::contains).toList();
-        probes.forEach(probe -> requireRecovery(probe, healed, impaired));
+        probes.forEach(probe -> requireRecovery(probe, faulty));
     }
 
     private Optional<String> leaderAmong(List<String> group) {
@@ -533,10 +531,12 @@ public final class SimulationRun<M> {
     }
 
     private void requireRecovery(
-            Function<String, ? extends Promise<?>> probe, List<String> healed, List<String> faulty) {
+            Function<String, ? extends Promise<?>> probe, List<String> faulty) {
         long limitNanos = simulation.recoveryLimitNanos();
-        var verdict = RecoveryCheck.start(new Probing(probe), healed, faulty, limitNanos);
+        log.totals().setProbing(true);
+        var verdict = RecoveryCheck.start(new Probing(probe), nodeIds(), faulty, limitNanos);
         advanceWhile(() -> !verdict.isDone(), timeline.nowNanos() + limitNanos + PATIENCE.toNanos());
+        log.totals().setProbing(false);
         if (!verdict.isDone()) {
             throw new NoRecovery("The cluster does not recover: a probe of requireService is still open at "
                     + Wording.time(timeline.nowNanos()));

@@ -153,8 +153,21 @@ class BetweenRolesTest {
                         .healMajorityFirst()
                         .sweep(1, 20, needsFirstStore))
                 .isInstanceOf(SimulationFailure.class)
-                .hasMessageContaining("store0 is");
+                .hasMessageContainingAll("store0 is", "store0 stayed faulty");
         Simulation.of(gateways).with(stores.nemesis()).healMajorityFirst().sweep(1, 10, needsFirstStore);
+    }
+
+    @Test
+    void probeThatAGatewayAnswersDoesNotHideThatNothingWasServed() {
+        Scenario<Msg> withoutStore = run -> {
+            var client = run.client();
+            run.inject(new Fault.Crash("store0"));
+            run.after(SECOND, () -> client.call("gateway0", TO_STORE, TIMEOUT).whenDone(outcome -> {}));
+            run.requireService(node -> client.call(node, new Msg.Call(false), TIMEOUT));
+        };
+
+        assertThatThrownBy(() -> simulation.faults(FaultPlan.NONE).sweep(1, 2, withoutStore))
+                .hasMessageContaining("never-served");
     }
 
     @Test

@@ -123,7 +123,7 @@ class DiskFaultsTest {
         var victims = new TreeSet<String>();
         for (int seed = 1; seed <= 10; seed++) {
             var nodes = new ScenarioRunner<>(idle, run -> {})
-                    .run(seed, false, false, false).script().faults().stream()
+                    .run(seed, false, false).script().faults().stream()
                             .filter(fault -> fault.fault().equals("flipped-bit"))
                             .map(fault -> fault.what().getFirst().substring(0, 2))
                             .toList();

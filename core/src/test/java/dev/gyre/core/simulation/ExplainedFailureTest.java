@@ -136,7 +136,7 @@ class ExplainedFailureTest {
     void crashIsThePointOfNoReturn() {
         var runner = new ScenarioRunner<>(simulation, ExplainedFailureTest::addThenRead);
         long seed = failure().seed();
-        var failed = new Sweep.Seed<>(seed, runner.run(seed, false, false, false), false, Optional.empty());
+        var failed = new Sweep.Seed<>(seed, runner.run(seed, false, false), false, Optional.empty());
         var patient = new Reporting(Optional.of(folder), Duration.ofHours(1), 0, OptionalInt.empty());
         var noShrinking = new ShrinkBudget(0, SECOND, Long.MAX_VALUE, line -> {});
 

@@ -109,14 +109,13 @@ class GuidedSearchTest {
                 .whenOk(created -> owners.add(node));
     }
 
-    /** Returns the number of runs in which a node loses a file that it replaces at each start, or else every two seconds. */
-    private static long runsThatLoseAFile(boolean replacesAtStart) {
+    /** Returns how often, in 100 runs, a node starts without a file that it replaces at each start, or else every two seconds. */
+    private static long lostFiles(boolean replacesAtStart) {
         var owners = new TreeSet<String>();
-        var losses = new TreeSet<Long>();
-        var seed = new AtomicLong();
+        var losses = new AtomicLong();
         Simulation.<Msg, Msg>of(Msg.class, node -> {
                     if (owners.contains(node.nodeId()) && node.storage().list().isEmpty()) {
-                        losses.add(seed.get());
+                        losses.incrementAndGet();
                     }
                     Runnable replace = () -> replaceUnsafely(node.storage(), owners, node.nodeId());
                     if (replacesAtStart) {
@@ -130,18 +129,15 @@ class GuidedSearchTest {
                 .nemesis("partition", "kill")
                 .chaos(Duration.ofSeconds(11))
                 .settle(Duration.ZERO)
-                .beforeEachRun(next -> {
-                    seed.set(next);
-                    owners.clear();
-                })
+                .beforeEachRun(seed -> owners.clear())
                 .sweep(1_001, 100, run -> {});
-        return losses.size();
+        return losses.get();
     }
 
     @Test
     @EveryCommit
     void crashesInterruptRecoveriesAndReplacementsOfFiles() {
-        System.out.println("LOSSES " + runsThatLoseAFile(true) + " " + runsThatLoseAFile(false));
+        System.out.println("LOSSES " + lostFiles(true) + " " + lostFiles(false));
     }
 
     @Test

@@ -114,7 +114,7 @@ class NamedFaultsTest {
             run.every(SECOND, () -> client.call(run.anyNode(), new Ping(), SECOND));
         });
         for (long seed = 1; seed <= 60; seed++) {
-            var drawn = runner.run(seed, true, false, false);
+            var drawn = runner.run(seed, true, false);
             var followed = runner.attempt(new RandomStreams(seed), Optional.of(drawn.script()), RunLog.transcribed());
 
             assertThat(drawn.failure()).isEmpty();

@@ -25,7 +25,6 @@ final class ReplayFlagsCodec {
             "--budget",
             "--test-count",
             "--no-shrink",
-            "--no-learning",
             "--repeat-every",
             "--no-second-jvm",
             "--shrink-time",

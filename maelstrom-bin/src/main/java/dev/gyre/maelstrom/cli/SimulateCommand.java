@@ -76,11 +76,6 @@ final class SimulateCommand extends Subcommand {
                     "Give every seed the defaults of maelstrom test and all named faults, and do not encode messages.")
     private boolean skipsVariation;
 
-    @Option(
-            names = "--no-learning",
-            description = "Run only consecutive seeds, and none that continues an earlier run.")
-    private boolean skipsLearning;
-
     @Mixin
     private final ShrinkFlags shrinking = new ShrinkFlags();
 
@@ -155,16 +150,12 @@ final class SimulateCommand extends Subcommand {
         // Reject invalid flags before the sweep starts.
         var unusedSettings = settings(nodes, first);
         var unusedBudget = shrinking.budget(console);
-        boolean learns = length.isOpen() && !skipsLearning;
         var sweep = new Sweep<ScriptRunner.Outcome>(
                 (seed, purpose) -> subject(settings(nodes, seed), nodes)
-                        .runSeed(purpose != Sweep.Purpose.SINGLE, learns, new RunObserver() {}),
+                        .runSeed(purpose != Sweep.Purpose.SINGLE, new RunObserver() {}),
                 index -> first + index,
                 length,
                 repeatEvery);
-        if (learns) {
-            sweep.learn();
-        }
         sweep.reportProgress(console.progressEveryNanos(), console::progress);
         var summary = new SweepVerdict(findingRules());
         var invalid = sweep.runInParallel(

@@ -1,6 +1,5 @@
 package dev.gyre.maelstrom.cli;
 
-import dev.gyre.core.harness.Lineage;
 import dev.gyre.core.search.Program;
 import dev.gyre.workloads.engine.RunPlan;
 import dev.gyre.workloads.engine.Script;
@@ -50,7 +49,7 @@ record TestSettings(
         var faults = plan.faults().names();
         return String.format(
                 Locale.ROOT,
-                "It had %s, %s, %.0f operations per second for %s, %s latency of %.1f ms, %s%s.%s",
+                "It had %s, %s, %.0f operations per second for %s, %s latency of %.1f ms, %s%s.",
                 Phrases.count(plan.layout().nodes().size(), "node"),
                 Phrases.count(load.workers(), "worker"),
                 load.ratePerSecond(),
@@ -58,21 +57,7 @@ record TestSettings(
                 plan.latency().distribution().name().toLowerCase(Locale.ROOT),
                 plan.latency().meanNanos() / 1e6,
                 plan.conditions().encodesMessages() ? "messages encoded as JSON, " : "",
-                faults.isEmpty() ? "and no faults" : "and the faults " + String.join(", ", faults),
-                describeLineage());
-    }
-
-    private String describeLineage() {
-        var lineage = plan.random().lineage();
-        return lineage.branches().isEmpty()
-                ? ""
-                : " It began as seed " + lineage.root() + " does, and took another future at "
-                        + lineage.branches().stream()
-                                .map(Lineage.Branch::afterNanos)
-                                .sorted()
-                                .map(nanos -> Phrases.seconds(nanos, 2))
-                                .collect(Collectors.joining(" and at "))
-                        + ", which may have other faults.";
+                faults.isEmpty() ? "and no faults" : "and the faults " + String.join(", ", faults));
     }
 
     /** Returns a runner that simulates this test. */

@@ -2,7 +2,6 @@ package dev.gyre.maelstrom.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.core.harness.Lineage;
 import dev.gyre.core.harness.RecoveryCheck;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.testsupport.EveryCommit;
@@ -91,18 +90,6 @@ class SimulatedWorldsTest extends CommandLineTest {
 
         assertThat(sweep("needs-long", "")).isOne();
         assertThat(out()).contains("ClassCastException", "messages encoded as JSON");
-        assertFailureReplays(store().resolve("latest"));
-    }
-
-    @Test
-    @EveryCommit
-    void seedThatContinuesAnotherIsExplainedShrunkAndReplayed() throws Exception {
-        long seed = Lineage.of(3).branch(2_000_000_000L, 1);
-
-        assertThat(simulate("tires", "--node-count 2 --seeds 1 --repeat-every 0 --seed " + seed))
-                .isOne();
-
-        assertThat(out()).contains("It began as seed 3 does, and took another future at 2.00 s", "Shrunk from");
         assertFailureReplays(store().resolve("latest"));
     }
 

@@ -457,10 +457,7 @@ public final class Run<I, O> {
                 it -> probers.computeIfAbsent(it.node(), node -> new ClientWorker<>(shared, it.index(), node)));
         var probes = new ServiceProbes<>(
                 timeline, host, workload, plan.random().fork("probes"), List.copyOf(probers.values()));
-        var healed =
-                probers.keySet().stream().filter(node -> !faulty.contains(node)).toList();
-        var stillFaulty = faulty.stream().filter(probers::containsKey).toList();
-        RecoveryCheck.start(probes, healed, stillFaulty, limitNanos).whenDone(verdict -> {
+        RecoveryCheck.start(probes, List.copyOf(probers.keySet()), faulty, limitNanos).whenDone(verdict -> {
             verdict.orThrow().ifPresent(this::stalled);
             done();
         });

@@ -4,7 +4,6 @@ import dev.gyre.core.checker.Validity;
 import dev.gyre.core.explain.Blame;
 import dev.gyre.core.explain.Rerun;
 import dev.gyre.core.nemesis.ScheduledFault;
-import dev.gyre.core.search.Coverage;
 import dev.gyre.core.search.FailedRun;
 import dev.gyre.core.search.Program;
 import dev.gyre.core.search.ScriptedTrial;
@@ -82,11 +81,6 @@ public record ScriptRunner(
         }
 
         @Override
-        public List<Coverage.Reached> reached() {
-            return simulated.reached();
-        }
-
-        @Override
         public long steps() {
             return simulated.steps();
         }
@@ -150,18 +144,15 @@ public record ScriptRunner(
         return outcome;
     }
 
-    /** Runs the seed, and keeps a transcript for comparison or its features for a search if asked to. */
-    public Outcome runSeed(boolean transcribes, boolean learns, RunObserver observer) {
+    /** Runs the seed, and keeps a transcript for comparison if asked to. */
+    public Outcome runSeed(boolean transcribes, RunObserver observer) {
         var log = transcribes ? RunLog.transcribed() : RunLog.plain();
-        if (learns && plan.faults().guidance() != RunPlan.Guidance.NONE) {
-            log.cover(plan.random().lineage(), plan.load().timeLimitNanos());
-        }
         return simulate(Optional.empty(), observer, log, Long.MAX_VALUE);
     }
 
     /** Runs the seed with a transcript. */
     public Outcome transcribe() {
-        return runSeed(true, false, new RunObserver() {});
+        return runSeed(true, new RunObserver() {});
     }
 
     private Outcome simulate(Optional<Script> script, RunObserver observer, RunLog log, long stepsMax) {

@@ -2,7 +2,6 @@ package dev.gyre.workloads.simulate;
 
 import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.audit.Observations;
-import dev.gyre.core.search.Coverage;
 import dev.gyre.core.search.Program;
 import dev.gyre.core.search.SweepTotals;
 import dev.gyre.core.simulation.ExitGuard;
@@ -50,7 +49,6 @@ public final class Simulator {
             long nanos,
             SweepTotals totals,
             Optional<Transcript> transcript,
-            List<Coverage.Reached> reached,
             Observations observations,
             Optional<Throwable> thrown) {}
 
@@ -104,7 +102,6 @@ public final class Simulator {
                 timeline.nowNanos(),
                 log.totals(),
                 log.transcript(),
-                log.reached(),
                 timeline.audit().finish(seed),
                 host.thrown());
 

@@ -67,9 +67,9 @@ public final class WorkloadSubject implements Subject<Outcome> {
     }
 
     @Override
-    public Outcome run(long seed, boolean transcribes, boolean learns, boolean showsOutput) {
+    public Outcome run(long seed, boolean transcribes, boolean showsOutput) {
         var console = System.err; // before the run captures it
-        return runner(seed).runSeed(transcribes, learns, new RunObserver() {
+        return runner(seed).runSeed(transcribes, new RunObserver() {
             @Override
             public void log(long atNanos, String node, String line) {
                 if (showsOutput) {
