@@ -17,7 +17,8 @@ public record SearchBudget(long steps, long memoryBytes) {
      * The default budget: 100 million steps, which take a few seconds, and 256 MiB or a sixth of the heap, whichever is less.
      * While its arrays grow, a search needs two and a half times its budget.
      */
-    public static final SearchBudget DEFAULT = new SearchBudget(100_000_000, Math.min(256L << 20, Runtime.getRuntime().maxMemory() / 6));
+    public static final SearchBudget DEFAULT = new SearchBudget(
+            100_000_000, Math.min(256L << 20, Runtime.getRuntime().maxMemory() / 6));
 
     /**
      * Creates a budget.

@@ -64,7 +64,9 @@ record MessageFault(FaultType atRandom, SimulatedNetwork.Fate fate) implements F
     }
 
     private boolean strays(List<String> what) {
-        return fate != SimulatedNetwork.Fate.LOST && what.size() == 1 && what.getFirst().startsWith(STRAY);
+        return fate != SimulatedNetwork.Fate.LOST
+                && what.size() == 1
+                && what.getFirst().startsWith(STRAY);
     }
 
     private static boolean hasRoutes(List<String> what) {

@@ -14,7 +14,14 @@ import java.util.List;
  * @param work the work on its disk that the node has not finished
  * @param sent the messages that the step has sent to other nodes
  */
-record Moment(String node, long signature, double rarity, boolean isRoutine, boolean hasServed, Work work, List<Letter> sent) {
+record Moment(
+        String node,
+        long signature,
+        double rarity,
+        boolean isRoutine,
+        boolean hasServed,
+        Work work,
+        List<Letter> sent) {
     /** The work on its disk that a node is in the middle of. */
     enum Work {
         /** None that takes several steps. */

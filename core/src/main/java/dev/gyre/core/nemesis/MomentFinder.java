@@ -103,7 +103,8 @@ final class MomentFinder implements SimulatedNetwork.Observer {
         }
         boolean changesFolder = node.folderChanges() > state.folderChanges;
         state.folderChanges = node.folderChanges();
-        if ((beginsWrite || restarts || changesFolder || state.hasAnswered || !state.toPeers.isEmpty()) && !agenda.isSuspended()) {
+        if ((beginsWrite || restarts || changesFolder || state.hasAnswered || !state.toPeers.isEmpty())
+                && !agenda.isSuspended()) {
             var work = state.recoveryMomentsLeft-- > 0
                     ? Moment.Work.RECOVERY
                     : changesFolder ? Moment.Work.FILES : Moment.Work.NONE;

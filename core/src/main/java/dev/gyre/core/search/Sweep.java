@@ -1,16 +1,13 @@
 package dev.gyre.core.search;
 
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs seeds, and passes their results on in order, so that the first failure does not depend on the number of threads.

@@ -1,7 +1,6 @@
 package dev.gyre.core.search;
 
 import dev.gyre.core.simulation.Transcript;
-import java.util.List;
 import java.util.Optional;
 
 /** A finished run, as a {@link Sweep} sees it. */

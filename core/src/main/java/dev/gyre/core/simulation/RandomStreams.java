@@ -4,13 +4,11 @@ import dev.gyre.core.Internal;
 import dev.gyre.core.explain.Rerun;
 import dev.gyre.core.harness.Dice;
 import dev.gyre.core.harness.StableDice;
-import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**

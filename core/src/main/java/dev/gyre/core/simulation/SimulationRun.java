@@ -530,8 +530,7 @@ public final class SimulationRun<M> {
                         .findFirst());
     }
 
-    private void requireRecovery(
-            Function<String, ? extends Promise<?>> probe, List<String> faulty) {
+    private void requireRecovery(Function<String, ? extends Promise<?>> probe, List<String> faulty) {
         long limitNanos = simulation.recoveryLimitNanos();
         log.totals().setProbing(true);
         var verdict = RecoveryCheck.start(new Probing(probe), nodeIds(), faulty, limitNanos);

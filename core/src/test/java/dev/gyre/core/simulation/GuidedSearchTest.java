@@ -137,14 +137,16 @@ class GuidedSearchTest {
     @Test
     @EveryCommit
     void crashesInterruptRecoveriesAndReplacementsOfFiles() {
-        System.out.println("LOSSES " + lostFiles(true) + " " + lostFiles(false));
+        // Faults that choose among all moments cause 24 and 29.
+        assertThat(lostFiles(true)).isGreaterThan(30);
+        assertThat(lostFiles(false)).isGreaterThan(40);
     }
 
     @Test
     void majorityChangesWithoutAGapWhileTheSharedNodeRestarts() {
         cluster.nemesis("partition", "kill");
         int restartedPivots = 0;
-        for (long seed : guidedSeeds(10)) {
+        for (long seed : guidedSeeds(30)) {
             var faults = faultsOf(seed);
             var cuts = faults.stream()
                     .filter(fault -> fault.what().contains("minority"))

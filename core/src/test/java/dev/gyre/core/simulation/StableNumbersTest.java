@@ -8,14 +8,11 @@ import dev.gyre.core.Event;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Service;
-import dev.gyre.core.search.Sweep;
 import dev.gyre.testsupport.EveryCommit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the stable random numbers of simulations, and the scripts and sweeps that use them. */
@@ -117,8 +114,8 @@ class StableNumbersTest {
         var simulation = pingers().repeatEvery(0).beforeEachRun(seeds::add).budget(Duration.ofMinutes(2));
 
         assertThatExceptionOfType(SimulationFailure.class)
-                .isThrownBy(() ->
-                        simulation.sweep(1, 3, run -> assertThat(seeds.getLast()).isLessThan(7)))
+                .isThrownBy(() -> simulation.sweep(
+                        1, 3, run -> assertThat(seeds.getLast()).isLessThan(7)))
                 .satisfies(failure -> assertThat(failure.seed()).isEqualTo(7));
 
         assertThat(seeds).startsWith(1L, 2L, 3L, 4L, 5L, 6L, 7L);

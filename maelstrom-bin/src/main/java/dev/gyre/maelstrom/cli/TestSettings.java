@@ -10,7 +10,6 @@ import dev.gyre.workloads.text.Phrases;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * The validated settings of one run.

@@ -254,9 +254,13 @@ final class Reconciler {
                                         self
                                                 + " leads an empty group, but the catalogue has recorded another of this name. Drop it, create it again, and restore a backup")));
             } else if (group.isStranded()) {
-                byGroup.put(name, List.of(RaftProblem.FOUNDING_BLOCKED.problem(self
-                        + " has no log of a group that was founded, and hears no leader. Start the other nodes."
-                        + " If all logs of the group are lost, drop it, create it again, and restore a backup")));
+                byGroup.put(
+                        name,
+                        List.of(
+                                RaftProblem.FOUNDING_BLOCKED.problem(
+                                        self
+                                                + " has no log of a group that was founded, and hears no leader. Start the other nodes."
+                                                + " If all logs of the group are lost, drop it, create it again, and restore a backup")));
             }
         });
         var problems = new ArrayList<>(GroupProblems.merge(byGroup));

@@ -457,10 +457,11 @@ public final class Run<I, O> {
                 it -> probers.computeIfAbsent(it.node(), node -> new ClientWorker<>(shared, it.index(), node)));
         var probes = new ServiceProbes<>(
                 timeline, host, workload, plan.random().fork("probes"), List.copyOf(probers.values()));
-        RecoveryCheck.start(probes, List.copyOf(probers.keySet()), faulty, limitNanos).whenDone(verdict -> {
-            verdict.orThrow().ifPresent(this::stalled);
-            done();
-        });
+        RecoveryCheck.start(probes, List.copyOf(probers.keySet()), faulty, limitNanos)
+                .whenDone(verdict -> {
+                    verdict.orThrow().ifPresent(this::stalled);
+                    done();
+                });
     }
 
     private void stalled(RecoveryCheck.Violation violation) {
