@@ -224,16 +224,18 @@ final class Operator {
         change(Operators.REMOVE_MEMBER, node, service -> service.remove(node));
     }
 
-    /** If the next exclusion has begun, its removal is requested too, so that the cluster has two changes to deal with at once. */
+    /** If the next exclusion has begun, simulated nodes are asked for its removal too, so that the cluster has two changes to deal with at once. */
     private void readmit(String node) {
         change(Operators.ADD_MEMBER, node, service -> {
             var answer = service.add(node);
-            var next = excluded.filter(other -> !other.equals(node) && mayLeave(other));
+            var next = excluded.filter(
+                    other -> access instanceof Operators.Hooks && !other.equals(node) && mayLeave(other));
             if (next.isPresent()
                     && survey.recovering().isEmpty()
                     && survey.voters().size() > 1) {
                 changing = null;
                 returning.add(next.get());
+                journal.accept("also requests the removal of " + next.get());
                 var unused = service.remove(next.get()); // the survey reports the effect
             }
             return answer;

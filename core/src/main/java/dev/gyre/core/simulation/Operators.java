@@ -59,7 +59,7 @@ public final class Operators {
     }
 
     /** Reaches simulated nodes through {@link dev.gyre.core.SimulationHooks#administer}. */
-    private record Hooks(FaultTarget target) implements Access {
+    record Hooks(FaultTarget target) implements Access {
         @Override
         public void administer(String node, Consumer<Administration> request) {
             target.simulated(node).orElseThrow().administer(request);

@@ -117,6 +117,7 @@ class ApplicationCommandTest extends CommandLineTest {
         assertThat(simulate(KvApplication.class, "--nemesis membership,wipe,kill --heal majority --seeds 6"))
                 .as(this::out)
                 .isZero();
+        assertThat(err()).doesNotContain("raft_status");
 
         assertThat(out())
                 .containsPattern("remove-member .* [1-9]\\d* committed")

@@ -207,7 +207,12 @@ public final class Run<I, O> {
                                 .flatMap(given -> given.faults().stream())
                                 .anyMatch(strike -> strike.fault().equals(fault)))
                 .toList();
-        var roles = layout.administrable(needed);
+        var roles = new ArrayList<>(layout.administrable(needed));
+        roles.removeIf(operators::addIfOffered);
+        if (!operators
+                .isEmpty()) { // a simulated role that does not serve the request would be reported for refusing it
+            roles.clear();
+        }
         var asked = new NodeLifecycle.Countdown(roles.size(), () -> {
             if (needed.isEmpty() || !operators.isEmpty()) {
                 greet();
@@ -219,10 +224,6 @@ public final class Run<I, O> {
             }
         });
         for (var role : roles) {
-            if (operators.addIfOffered(role)) {
-                asked.countDown();
-                continue;
-            }
             var requests = new AdminRequests(timeline, cluster, role);
             requests.probe(plan.conditions().initLimit().toNanos(), isServed -> {
                 if (isServed) {
