@@ -202,6 +202,13 @@ public final class Links<P> {
         out.computeIfAbsent(peer, unknown -> new OutLink<>(context, unknown)).expect(incarnation, now);
     }
 
+    /** Tries to open the link to a peer without waiting for a send or for the backoff, unless the link is up. */
+    public void connectNow(String peer, long nowNanos) {
+        checkName("node", peer);
+        now = nowNanos;
+        out.computeIfAbsent(peer, unknown -> new OutLink<>(context, unknown)).connectNow(now);
+    }
+
     /**
      * Removes and returns the next item that a peer has sent on a channel, if there is one. The sender gets its credit
      * back only when {@link #consumed} is called.

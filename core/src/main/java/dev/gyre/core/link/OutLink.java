@@ -101,6 +101,13 @@ final class OutLink<P> {
         context.send(peer, outbox.frame(connection(), entry));
     }
 
+    /** See {@link Links#connectNow}. */
+    void connectNow(long now) {
+        if (state != State.UP) {
+            connect(now);
+        }
+    }
+
     private void connect(long now) {
         generation++;
         state = State.CONNECTING;

@@ -207,7 +207,7 @@ final class ControlEntryPlanner {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Returns a notice if the job has failed permanently, a rescale is slow, or workers see different input. */
+    /** Returns a notice if the job has failed permanently, a rescale is slow, workers see different input, or a link is cut. */
     Optional<Problem> notice(long nowNanos) {
         if (coldStart.isTogether() && heard.end().isPresent()) {
             return heard.end().map(WorkerReports.End::problem);
@@ -218,7 +218,8 @@ final class ControlEntryPlanner {
                         "a rescale takes longer than " + settings.rescaleTimeout() + ": " + one.describe()))
                 .or(() ->
                         heard.inputDispute(InputViews.NOTICE_AFTER, nowNanos).map(JobProblem.INPUT_NOT_SHARED::problem))
-                .or(gate::finding);
+                .or(gate::finding)
+                .or(pool::cutFinding);
     }
 
     /** Returns whether the current operation, or the absence of one, has lasted longer than {@code time}. */
@@ -298,7 +299,9 @@ final class ControlEntryPlanner {
                         && !awaitsProgram(nowNanos)
                         && !pool.awaitsFittingProgram();
             case RUNNING ->
-                heard.failure().isPresent() && generation.age(state.generation(), nowNanos) > backoffNanos();
+                pool.isGenerationCut()
+                        || (heard.failure().isPresent()
+                                && generation.age(state.generation(), nowNanos) > backoffNanos());
             case SUSPENDED, COMPLETE -> false;
         };
         var workers = isWanted ? workersToStart(nowNanos) : List.<Integer>of();

@@ -135,6 +135,9 @@ public final class Coordinator {
             case ControlInput.Reported(var worker, var report) -> {
                 if (isLeading) {
                     reports.report(worker, report, nowNanos);
+                    if (report instanceof Report.Alive heartbeat) {
+                        pool.heartbeat(heartbeat, nowNanos);
+                    }
                 }
             }
             case ControlInput.Requested(var request) -> ask(request, answers);

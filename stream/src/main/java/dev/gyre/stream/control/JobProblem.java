@@ -20,6 +20,13 @@ public enum JobProblem implements ProblemCode {
     /** A worker has stopped sending heartbeats or has restarted, which ended a generation. */
     WORKER_LOST,
 
+    /**
+     * Two running nodes cannot reach each other, so the job uses at most one of them.
+     *
+     * @since 0.6.0
+     */
+    LINK_CUT,
+
     /** A worker of a local job has not reported for several seconds. */
     WORKER_BLOCKED,
 

@@ -193,7 +193,7 @@ final class PendingRequests {
     private Optional<Problem> whyNotOn(List<Integer> workers) {
         boolean isPossibleCount = !workers.isEmpty() && workers.size() <= state.groups();
         var code = isPossibleCount ? JobProblem.WORKER_UNAVAILABLE : JobProblem.INVALID_WORKER_COUNT;
-        return state.whyNotOn(workers).map(code::problem);
+        return state.whyNotOn(workers).map(code::problem).or(() -> pool.cutAmong(workers));
     }
 
     private Optional<Problem> count(int workers) {
@@ -214,6 +214,7 @@ final class PendingRequests {
         state.excluded()
                 .forEach((worker, difference) ->
                         reason.append("; worker " + worker + " runs another program: " + difference));
+        pool.cutAmong(state.eligible()).ifPresent(cut -> reason.append("; " + cut.text()));
         return Optional.of(JobProblem.TOO_FEW_WORKERS.problem(reason.toString()));
     }
 
@@ -222,7 +223,7 @@ final class PendingRequests {
         if (request instanceof Request.RescaleOnto(var id, var workers)) {
             return List.copyOf(new TreeSet<>(workers));
         }
-        return request instanceof Request.RescaleTo(var id, var workers) ? pool.choose(workers) : List.of();
+        return request instanceof Request.RescaleTo(var id, var workers) ? pool.chooseAsRequested(workers) : List.of();
     }
 
     /** Returns the entry for the first request that can begin now. */

@@ -18,10 +18,29 @@ public sealed interface Report {
      *
      * @param worker the number of the worker
      * @param incarnation its current incarnation; a worker that learns that it was declared lost picks a higher one
+     * @param links its view of the other workers, if that may reveal a cut link. Nodes of 0.5.0 neither send nor read it
      * @hidden
      */
     @Internal
-    record Alive(int worker, long incarnation) implements Report {}
+    record Alive(int worker, long incarnation, Optional<LinkView> links) implements Report {
+        /** Creates the heartbeat of a worker that has nothing to report about its links. */
+        public Alive(int worker, long incarnation) {
+            this(worker, incarnation, Optional.empty());
+        }
+    }
+
+    /**
+     * The links of a worker that contradict the job's list of live workers, or may do so.
+     *
+     * @param unreachable the workers that it cannot reach
+     * @param reachableLost the workers that it reaches although they count as lost
+     * @hidden
+     */
+    @Internal
+    record LinkView(List<Integer> unreachable, List<Integer> reachableLost) {
+        /** The view of a worker whose links are as expected. */
+        public static final LinkView NONE = new LinkView(List.of(), List.of());
+    }
 
     /**
      * The worker has restored its state and is processing records.

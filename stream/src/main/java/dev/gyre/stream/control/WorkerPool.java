@@ -1,11 +1,14 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Problem;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The leader's view of the nodes that can work, and the entries that follow from it: it numbers new members, moves the
@@ -17,8 +20,12 @@ import java.util.TreeMap;
  * <p>Everything here is soft state. Workers repeat their messages, so a new leader learns it again.
  */
 final class WorkerPool {
+    /** Keeps a finding readable when a large cluster falls apart. */
+    private static final int MAX_NAMED_CUTS = 10;
+
     private final ControlState state;
     private final ControlSettings settings;
+    private final LinkCuts cuts;
 
     /** The incarnations that are shutting down or being removed, by worker. */
     private final SortedMap<Integer, Long> leaving = new TreeMap<>();
@@ -37,6 +44,7 @@ final class WorkerPool {
     WorkerPool(ControlState state, ControlSettings settings) {
         this.state = state;
         this.settings = settings;
+        this.cuts = new LinkCuts(state, settings.heartbeatTimeout());
     }
 
     /** See {@link Coordinator#setNodes}. */
@@ -52,6 +60,48 @@ final class WorkerPool {
         checked.clear();
         lacking = Optional.empty();
         target.forget();
+        cuts.forget();
+    }
+
+    void heartbeat(Report.Alive heartbeat, long nowNanos) {
+        if (isAlive(heartbeat.worker(), heartbeat.incarnation())) {
+            cuts.report(heartbeat.worker(), heartbeat.links().orElse(Report.LinkView.NONE), nowNanos);
+        }
+    }
+
+    /** Returns whether the running generation needs a link that is cut. */
+    boolean isGenerationCut() {
+        return !cuts.among(state.operation().map(Operation::participants).orElseGet(state::workers))
+                .isEmpty();
+    }
+
+    /** Returns a finding that names the cut links between the members, if there are any. */
+    Optional<Problem> cutFinding() {
+        return describe(cuts.all());
+    }
+
+    /** Returns why some workers cannot work together, if a link between them is cut. */
+    Optional<Problem> cutAmong(List<Integer> workers) {
+        return describe(cuts.among(workers));
+    }
+
+    private Optional<Problem> describe(Collection<LinkCuts.Pair> pairs) {
+        if (pairs.isEmpty()) {
+            return Optional.empty();
+        }
+        var links = pairs.stream()
+                .filter(pair -> pair.second() < state.nodes().size())
+                .map(pair ->
+                        List.of(state.nodes().get(pair.first()), state.nodes().get(pair.second())))
+                .filter(members::containsAll)
+                .limit(MAX_NAMED_CUTS)
+                .map(ends -> "between " + String.join(" and ", ends))
+                .collect(Collectors.joining(", and "));
+        return links.isEmpty()
+                ? Optional.empty()
+                : Optional.of(JobProblem.LINK_CUT.problem("the network is cut " + links
+                        + ", although these nodes are running. The job uses at most one end of a cut link, and takes"
+                        + " the other back when it heals. Check the routes and firewalls in both directions"));
     }
 
     void leaves(int worker, long incarnation) {
@@ -77,16 +127,34 @@ final class WorkerPool {
         return incarnation != null && isAlive(worker, incarnation);
     }
 
-    /** Returns the live workers that have the job's program and are not leaving, in ascending order. */
+    /**
+     * Returns the live workers that have the job's program and are not leaving, in ascending order. Of two whose link is cut,
+     * at most one is available.
+     */
     List<Integer> available() {
-        var available = new ArrayList<>(state.eligible());
+        return available(false);
+    }
+
+    private List<Integer> available(boolean isCautious) {
+        var available = cuts.connected(state.eligible(), isCautious); // a leaving worker has to hand over its state
         available.removeIf(this::isLeaving);
         return available;
     }
 
-    /** Returns at most {@code most} available workers in ascending order, preferring current workers to spare ones. */
+    /**
+     * Returns at most {@code most} available workers in ascending order, preferring current workers to spare ones. It takes no
+     * spare with a link that is down, because a new leader does not know yet whether that link is cut.
+     */
     List<Integer> choose(int most) {
-        var available = available();
+        return choose(most, available(true));
+    }
+
+    /** Returns the workers for a user's request like {@link #choose}, but from all that are {@link #available}. */
+    List<Integer> chooseAsRequested(int most) {
+        return choose(most, available());
+    }
+
+    private List<Integer> choose(int most, List<Integer> available) {
         var order = new LinkedHashSet<>(state.workers());
         order.retainAll(available);
         order.addAll(available);
@@ -236,6 +304,7 @@ final class WorkerPool {
         }
         var chosen = choose(desired);
         if (chosen.isEmpty() || chosen.equals(workers)) {
+            target.forget(); // a worker whose link heals has to settle again
             return Optional.empty();
         }
         var rescale = new ControlEntry.BeginRescale(state.nextVersion(), state.generation(), chosen, Optional.empty());

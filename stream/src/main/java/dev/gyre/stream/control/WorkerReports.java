@@ -158,7 +158,7 @@ final class WorkerReports {
     void report(int worker, Report report, long nowNanos) {
         follow();
         switch (report) {
-            case Report.Alive(var id, var incarnation) -> alive(id, incarnation, nowNanos);
+            case Report.Alive beat -> alive(beat.worker(), beat.incarnation(), nowNanos);
             case Report.Ready(var reportGeneration) -> addIf(reportGeneration == generation, ready, worker);
             case Report.Ended(var reportGeneration, var reportVersion) ->
                 addIf(reportGeneration == generation && reportVersion == version, ended, worker);

@@ -100,6 +100,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     private final NodeContext<JobMessage, Signal> node;
     private final JobNodeSettings settings;
     private final RaftGroups<?> groups;
+    private final String groupName;
     private final RaftService<ControlEntry> raft;
     private final ControlState state;
     private final Coordinator coordinator;
@@ -213,6 +214,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         raft.administerInCohort();
         raft.declareOwnState();
         this.groups = groups;
+        this.groupName = group;
         var numbered = new NodesView<>(node, deployment::nodes);
         var home = new SnapshotStores.Home(numbered, groups, members, settings.timing(), settings.isDurable());
         this.stores = new SnapshotRouter(
@@ -307,6 +309,10 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
 
     private void damaged(DamagedObjects.Damage damage) {
         readers.report(damage);
+    }
+
+    String groupName() {
+        return groupName;
     }
 
     ControlState state() {

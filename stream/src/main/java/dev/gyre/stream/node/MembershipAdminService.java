@@ -26,6 +26,7 @@ import dev.gyre.stream.node.MembershipAdminMessage.GroupMembers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -66,6 +67,7 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
     private final NodeChanges changes;
     private final List<JobNode> jobs = new ArrayList<>();
     private final TreeMap<String, VoterPromotion> promotions = new TreeMap<>();
+    private final TreeMap<String, SnapshotLeadership> leaderships = new TreeMap<>();
 
     /** Creates the service for all of {@code groups}. */
     public MembershipAdminService(
@@ -74,7 +76,10 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
         this.changes = changes;
         changes.useJobs(new OwnGroups());
         this.groups = groups;
-        node.timers().every(PROMOTION_INTERVAL, this::promoteLearners);
+        node.timers().every(PROMOTION_INTERVAL, () -> {
+            promoteLearners();
+            moveLeaders();
+        });
     }
 
     /**
@@ -86,6 +91,9 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
     public void manage(JobNode job, List<String> ownGroups, int controllers) {
         jobs.add(job);
         ownGroups.forEach(group -> promotions.put(group, new VoterPromotion(controllers)));
+        ownGroups.stream()
+                .filter(group -> !group.equals(job.groupName()))
+                .forEach(group -> leaderships.put(group, new SnapshotLeadership(job)));
     }
 
     /** Returns the status of a group, unless this node lacks it, as it does {@code snapshots} if those are elsewhere. */
@@ -102,6 +110,20 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
                                 node.nodeId(),
                                 group,
                                 target.voters(),
+                                outcome instanceof Outcome.Ok ? "done" : outcome))));
+    }
+
+    private void moveLeaders() {
+        leaderships.forEach((group, leadership) -> status(group)
+                .flatMap(status -> leadership.successor(status.core(), groups.liveMembers(group)))
+                .ifPresent(successor -> node.guarded(Objects.requireNonNull(
+                                        groups.multiplexer().groups().get(group))
+                                .transferLeadership(successor))
+                        .whenDone(outcome -> log.info(
+                                "{} {}: passing the leadership to {}, because a worker may be out of reach: {}",
+                                node.nodeId(),
+                                group,
+                                successor,
                                 outcome instanceof Outcome.Ok ? "done" : outcome))));
     }
 

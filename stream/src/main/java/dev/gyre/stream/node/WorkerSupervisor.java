@@ -38,6 +38,7 @@ import dev.gyre.stream.state.HeapWatch;
 import dev.gyre.stream.state.NonInlinedCall;
 import dev.gyre.stream.transport.Frame;
 import dev.gyre.stream.transport.FrameTransport;
+import dev.gyre.stream.transport.FrameTransport.Reach;
 import dev.gyre.stream.worker.OperatorNotices;
 import dev.gyre.stream.worker.RescaleInstruction;
 import dev.gyre.stream.worker.SnapshotKind;
@@ -242,11 +243,26 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
     private void sendHeartbeat() {
         lastHeartbeatNanos = node.nowNanos();
         if (incarnation.isRegistered()) {
-            reports.sendOnce(new Report.Alive(id(), incarnation.number()));
+            reports.sendOnce(new Report.Alive(id(), incarnation.number(), linkView()));
             announceDifferences();
         } else if (!isLeaving) {
             coordinator.observe(new Observation.Joining(incarnation.number(), program));
         }
+    }
+
+    /** Returns what the coordinator needs to find cut links, if there is anything. */
+    private Optional<Report.LinkView> linkView() {
+        var view = new Report.LinkView(new ArrayList<>(), new ArrayList<>());
+        for (int other = 0; other < node.nodeIds().size(); other++) {
+            var reach = transport.reach(other);
+            // Of two live workers, the one that hears nothing reports a cut in one direction. A lost one cannot.
+            if (reach == Reach.SILENT || (reach == Reach.HEARD && !state.isAlive(other))) {
+                view.unreachable().add(other);
+            } else if (reach == Reach.UP && !state.isAlive(other)) {
+                view.reachableLost().add(other);
+            }
+        }
+        return view.equals(Report.LinkView.NONE) ? Optional.empty() : Optional.of(view);
     }
 
     /** Makes it known if this node has another number of workers in its settings, another program, or fewer sources. */
@@ -562,7 +578,10 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
             case Decision.Suspended suspended -> stop(false);
             case Decision.Completed completed -> stop(true);
             case Decision.WorkerGone gone -> updateIncarnation();
-            case Decision.WorkerRegistered registered -> updateIncarnation();
+            case Decision.WorkerRegistered registered -> {
+                transport.reconnect();
+                updateIncarnation();
+            }
             case Decision.SourceClosed closed -> {}
             case Decision.Resumed resumed
             when hasBegun() -> {

@@ -43,6 +43,25 @@ public interface FrameTransport extends FrameOutput {
      */
     record Context(NodeContext<?, ?> node, Sender sender, Supplier<Timer> timer, Receiver receiver) {}
 
+    /** The state of the link to another worker. */
+    enum Reach {
+        /** No link has been needed so far. */
+        UNKNOWN,
+        UP,
+        /** The link is down, but frames arrive from the worker. The cause may be congestion, or a cut in one direction. */
+        HEARD,
+        /** The link is down, and nothing arrives from the worker. */
+        SILENT
+    }
+
+    /** Returns the state of the link to a worker. Backpressure does not affect it. */
+    default Reach reach(int worker) {
+        return Reach.UNKNOWN;
+    }
+
+    /** Retries the links that are down at once, because a worker has registered. */
+    default void reconnect() {}
+
     /** Sets the incarnation under which this node's worker is registered. Repeating the same one has no effect. */
     void setIncarnation(long incarnation);
 

@@ -27,6 +27,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -77,6 +78,11 @@ final class LinkTransport implements FrameTransport {
     /** Connection attempts that arrived before this worker was registered. The peers would take seconds to retry. */
     private final TreeMap<String, LinkFrame.Hello<Frame>> earlyHellos = new TreeMap<>();
 
+    private final TreeSet<String> connected = new TreeSet<>();
+
+    /** For each peer whose link is down, the time from which it counts as silent. This outlasts an incarnation. */
+    private final TreeMap<String, Long> silentAtNanos = new TreeMap<>();
+
     private long incarnation;
     private long generation;
     /** The latest generation in which a frame could not be sent. Its other frames are dropped. */
@@ -103,6 +109,7 @@ final class LinkTransport implements FrameTransport {
         sendQueues.clear();
         heldCredit.clear();
         reassembler.clear();
+        connected.clear();
         links = new Links<>(
                 new Links.Self(node.nodeId(), newIncarnation),
                 settings,
@@ -113,6 +120,25 @@ final class LinkTransport implements FrameTransport {
         var waiting = List.copyOf(earlyHellos.entrySet());
         earlyHellos.clear();
         waiting.forEach(hello -> step(links, new Input.Received<>(hello.getKey(), hello.getValue())));
+        reconnect();
+    }
+
+    @Override
+    public Reach reach(int worker) {
+        var silentAt = silentAtNanos.get(nameOf(worker));
+        if (silentAt == null) {
+            return connected.contains(nameOf(worker)) ? Reach.UP : Reach.UNKNOWN;
+        }
+        return node.nowNanos() - silentAt >= 0 ? Reach.SILENT : Reach.HEARD;
+    }
+
+    @Override
+    public void reconnect() {
+        var current = links;
+        if (current != null) {
+            silentAtNanos.keySet().forEach(peer -> current.connectNow(peer, node.nowNanos()));
+            armTimer(current);
+        }
     }
 
     @Override
@@ -210,7 +236,7 @@ final class LinkTransport implements FrameTransport {
         return switch (sent) {
             case Sent.Accepted() -> List.of();
             case Sent.NoCredit() -> List.of(frame);
-            // wait; if the peer stays down, its worker is declared lost
+            // wait; if the peer stays down, the job restarts without one of the two workers
             case Sent.PeerDown(var reason) -> List.of(frame);
             case Sent.Stale(var fence) -> List.of(); // the peer is already in a later generation
             case Sent.EpochLost(var epoch) -> {
@@ -278,6 +304,9 @@ final class LinkTransport implements FrameTransport {
     }
 
     private void receive(String src, LinkFrame<Frame> frame) {
+        if (silentAtNanos.containsKey(src)) {
+            silentAtNanos.put(src, node.nowNanos() + settings.silenceNanos());
+        }
         if (links != null) {
             step(links, new Input.Received<>(src, frame));
         } else if (frame instanceof LinkFrame.Hello<Frame> hello) {
@@ -307,8 +336,11 @@ final class LinkTransport implements FrameTransport {
         switch (event) {
             case LinkEvent.Arrived(var peer, var channel) -> deliver(current, peer, channel);
             case LinkEvent.CreditBack(var peer, var name) -> resume(current, new LinkSendQueues.Channel(peer, name));
-            case LinkEvent.Up(var peer, var connection) ->
+            case LinkEvent.Up(var peer, var connection) -> {
+                connected.add(peer);
+                silentAtNanos.remove(peer);
                 sendQueues.to(peer).forEach(channel -> resume(current, channel));
+            }
             case LinkEvent.PeerRestarted(var peer, var half, var peerIncarnation, var lostEpoch) -> {
                 if (epochs.hasDeparted(node.nodeIds().indexOf(peer))) {
                     sendQueues.dropTo(peer);
@@ -320,7 +352,11 @@ final class LinkTransport implements FrameTransport {
             }
             case LinkEvent.ConnectionRefused(var peer, var reason) ->
                 log.warn("{}: refused a connection from {}: {}", node.nodeId(), peer, reason);
-            case LinkEvent.Disconnected other -> log.debug("{}: {}", node.nodeId(), other);
+            case LinkEvent.Disconnected lost -> {
+                connected.remove(lost.peer());
+                silentAtNanos.putIfAbsent(lost.peer(), node.nowNanos());
+                log.debug("{}: {}", node.nodeId(), lost);
+            }
             case LinkEvent.Down other -> log.info("{}: {}", node.nodeId(), other);
             case LinkEvent.ItemsRefused other -> log.debug("{}: {}", node.nodeId(), other);
         }

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the JSON form of the messages between a job's nodes. */
 class JobMessageTest {
     private static final List<Report> REPORTS = List.of(
-            new Report.Alive(2, 77),
+            new Report.Alive(2, 77, Optional.of(new Report.LinkView(List.of(0), List.of(1)))),
             new Report.Ready(3),
             new Report.SnapshotTaken(3, 9, new SnapshotPart(2, "s9-w2", 1234, -5, List.of())),
             new Report.Shown(3, 9),
