@@ -56,13 +56,13 @@ final class AdminCommands {
         var details = inParallel(members, member -> {
             var known = answers.stream()
                     .filter(answer -> answer.ok()
-                                    .map(status -> status.node().equals(member.node()))
-                                    .orElse(false)
-                            || member.address().stream().anyMatch(answer.address()::equals))
+                            .map(status -> status.node().equals(member.node()))
+                            .orElseGet(() -> member.address().stream().anyMatch(answer.address()::equals)))
                     .findFirst();
             return known.or(() -> member.address()
                             .map(address -> statusOf(run.cluster().movedTo(address)))
-                            .map(answer -> unlessForeign(answer, answers)))
+                            .map(answer -> unlessForeign(answer, answers))
+                            .map(answer -> unlessOtherNode(answer, member.node())))
                     .orElseGet(() -> new Answer(
                             "", Outcome.of(new RpcError(ErrorCode.NODE_NOT_FOUND, "its address is not known"))));
         });
@@ -100,6 +100,17 @@ final class AdminCommands {
         return contradiction(answer, others)
                 .map(expected -> NodeProblem.FOREIGN_CLUSTER.problem("the node at " + answer.address() + " belongs to "
                         + answer.id().orElseThrow() + ", not to " + expected + ". Start the member, or replace it"))
+                .map(problem -> new Answer(
+                        answer.address(), Outcome.of(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, problem))))
+                .orElse(answer);
+    }
+
+    private static Answer unlessOtherNode(Answer answer, String member) {
+        return answer.ok()
+                .filter(status -> !status.node().equals(member))
+                .map(status ->
+                        RaftProblem.MEMBER_SILENT.problem("the node at " + answer.address() + " is " + status.node()
+                                + ", not " + member + ". Correct the address with add-node, or remove the member"))
                 .map(problem -> new Answer(
                         answer.address(), Outcome.of(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, problem))))
                 .orElse(answer);

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * peer's own connection: the address it advertises, the one it listens at, and the one it connects from. A round of
  * attempts starts with the address that worked last, and then tries all others in the order just named. Trying a stale
  * address is safe because both sides check each other's id.
+ *
+ * <p>An introduced address may be mistyped. It is therefore {@linkplain #pollUntried tried} even if another one works, and
+ * replaces the address of a member only after the member has answered there.
  */
 final class PeerAddresses {
     /**
@@ -33,6 +36,12 @@ final class PeerAddresses {
     private @Nullable Address advertised;
     private @Nullable Address listening;
     private @Nullable Address observed;
+
+    /** The introduced address, until it has been tried. */
+    private @Nullable Address untried;
+
+    /** The introduced address, while it must not be offered to other nodes. */
+    private @Nullable Address unproven;
 
     /** The address that worked last, or the one to which the peer has moved since. */
     private @Nullable Address current;
@@ -59,10 +68,22 @@ final class PeerAddresses {
     }
 
     /** Records an address from an administrator or another node, and returns whether it is new. */
-    boolean introduce(Address address) {
+    boolean introduce(Address address, boolean isMember) {
+        if (unproven != null && address.equals(published)) {
+            return false; // another node passes on the stored address, which must not displace its correction
+        }
         boolean isNew = !address.equals(introduced);
         introduced = address;
+        untried = address.equals(current) ? null : address;
+        unproven = isMember && published != null && !address.equals(published) ? untried : null;
         return isNew;
+    }
+
+    /** Returns the introduced address once, if only an attempt can show whether it is the {@link #best}. */
+    Optional<Address> pollUntried() {
+        var address = Optional.ofNullable(advertised == null ? untried : null);
+        untried = null;
+        return address;
     }
 
     /** Records the address that is stored with the membership, and returns whether it is new. */
@@ -72,6 +93,7 @@ final class PeerAddresses {
         }
         published = address;
         introduced = null;
+        unproven = null;
         return true;
     }
 
@@ -125,9 +147,12 @@ final class PeerAddresses {
     void worked(Address address) {
         current = address;
         failed.remove(address);
+        untried = address.equals(untried) ? null : untried;
+        unproven = address.equals(unproven) ? null : unproven;
     }
 
     void failed(Address address) {
+        untried = address.equals(untried) ? null : untried;
         failed.addLast(address);
         if (failed.size() > MAX_FAILED) {
             failed.removeFirst();
@@ -143,14 +168,18 @@ final class PeerAddresses {
         if (advertised != null) {
             return Optional.of(advertised);
         }
-        var given = given().stream().filter(Addresses::isConnectable).toList();
+        var given = given().stream().filter(this::mayOffer).toList();
         return given.stream()
                 .filter(at -> !failed.contains(at))
                 .findFirst()
                 .or(() -> Stream.concat(given.stream(), Stream.ofNullable(listening))
                         .filter(this::mayNameCurrent)
                         .findFirst())
-                .or(() -> candidates().stream().filter(Addresses::isConnectable).findFirst());
+                .or(() -> candidates().stream().filter(this::mayOffer).findFirst());
+    }
+
+    private boolean mayOffer(Address address) {
+        return Addresses.isConnectable(address) && !address.equals(unproven);
     }
 
     /** Returns whether an address has a host name that may stand for the IP address which worked last. */

@@ -93,6 +93,9 @@ public final class PeerLink extends FrameQueue {
     /** The number of the latest attempt; events of earlier ones are ignored. */
     private int latestAttempt;
 
+    /** The attempt at an introduced address, during which the link keeps its connection. */
+    private @Nullable Attempt trial;
+
     /** Also selects among the IP addresses of a name, so that successive rounds try each of them. */
     private int failedRounds;
 
@@ -225,6 +228,17 @@ public final class PeerLink extends FrameQueue {
         connector.resolve(next.host(), attempt::resolved);
     }
 
+    /** Makes a connected link try an address that was introduced, and move there if the peer answers. */
+    void tryIntroduced() {
+        if (state == State.CONNECTED && trial == null) {
+            addresses.pollUntried().ifPresent(target -> {
+                var attempt = new Attempt(-1, target);
+                trial = attempt;
+                connector.resolve(target.host(), attempt::resolved);
+            });
+        }
+    }
+
     private void goDown() {
         if (!isFailureLogged) {
             isFailureLogged = true;
@@ -235,6 +249,7 @@ public final class PeerLink extends FrameQueue {
         }
         state = State.DOWN;
         channel = null;
+        trial = null;
         dropPending();
         listener.stateChanged(peer);
         int lastAttempt = latestAttempt;
@@ -263,7 +278,7 @@ public final class PeerLink extends FrameQueue {
 
     /** One attempt to connect to one address, and the connection that results from it. */
     private final class Attempt implements OutboundPeerHandler.Listener {
-        private final int number;
+        private int number;
         private final Address target;
 
         Attempt(int number, Address target) {
@@ -272,7 +287,7 @@ public final class PeerLink extends FrameQueue {
         }
 
         private boolean isInProgress() {
-            return state == State.CONNECTING && number == latestAttempt;
+            return equals(trial) ? state == State.CONNECTED : state == State.CONNECTING && number == latestAttempt;
         }
 
         void resolved(List<InetAddress> found) {
@@ -294,6 +309,13 @@ public final class PeerLink extends FrameQueue {
                 Channels.close(opened);
                 return;
             }
+            var former = channel;
+            if (equals(trial) && former != null) {
+                trial = null;
+                number = ++latestAttempt;
+                address = target;
+                Channels.closeAfterWrites(former);
+            }
             state = State.CONNECTED;
             channel = opened;
             heardNanos = System.nanoTime();
@@ -307,6 +329,7 @@ public final class PeerLink extends FrameQueue {
             for (var batch = pending.poll(); batch != null; batch = pending.poll()) {
                 write(opened, batch.bytes(), batch.messages());
             }
+            tryIntroduced();
         }
 
         @Override
@@ -316,6 +339,13 @@ public final class PeerLink extends FrameQueue {
 
         @Override
         public void failed(String reason) {
+            if (equals(trial) && state == State.CONNECTED) {
+                trial = null;
+                addresses.failed(target);
+                log.warn("{} cannot reach {} at {}: {}; it keeps using {}", nodeId, peer, target, reason, address);
+                listener.stateChanged(peer);
+                tryIntroduced();
+            }
             if (state == State.CLOSED || state == State.DOWN || number != latestAttempt) {
                 return;
             }

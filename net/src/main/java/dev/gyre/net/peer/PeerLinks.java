@@ -202,9 +202,16 @@ public final class PeerLinks implements PeerDirectory {
     @Override
     public void introduce(String node, String address) {
         var parsed = PeerAddresses.parse(address);
-        if (!node.equals(settings.nodeId()) && addresses(node).introduce(parsed)) {
+        if (node.equals(settings.nodeId())) {
+            return;
+        }
+        if (addresses(node).introduce(parsed, groupCounts.containsKey(node))) {
             retry(node);
             var unused = linkTo(node);
+        }
+        var link = links.get(node);
+        if (link != null) {
+            link.tryIntroduced();
         }
     }
 

@@ -43,7 +43,7 @@ class PeerAddressesTest {
     @Test
     void givenAddressesAreTriedBeforeThoseOfTheCall() {
         addresses.publish(Address.parse("published:1"));
-        addresses.introduce(Address.parse("introduced:1"));
+        addresses.introduce(Address.parse("introduced:1"), false);
         call("10.0.0.1", "10.0.0.2:7000", "advertised:1");
 
         assertThat(round())
@@ -84,6 +84,22 @@ class PeerAddressesTest {
         addresses.worked(Address.parse("10.0.0.2:7001"));
 
         assertThat(best()).isEqualTo("10.0.0.2:7001");
+    }
+
+    @Test
+    void addressOfAMemberIsReplacedOnlyByOneThatHasWorked() {
+        var next = Address.parse("kv-2:7000");
+        addresses.publish(CONFIGURED);
+        addresses.worked(CONFIGURED);
+
+        addresses.introduce(next, true);
+        addresses.introduce(CONFIGURED, true);
+        assertThat(addresses.pollUntried()).contains(next);
+        assertThat(addresses.pollUntried()).isEmpty();
+        assertThat(best()).isEqualTo("kv-1:7000");
+
+        addresses.worked(next);
+        assertThat(best()).isEqualTo("kv-2:7000");
     }
 
     @Test

@@ -100,7 +100,7 @@ final class ChangePlan {
             // The leader cancels the addition of the leaving node, instead of waiting for its end.
             change.leaving()
                     .filter(view.members().learners()::contains)
-                    .flatMap(learner -> target)
+                    .flatMap(learner -> isMain(view) ? Optional.of(withoutNode(view.members(), learner)) : target)
                     .ifPresent(members -> steps.add(new Step(known.node(), view.name(), view.members(), members)));
             block(view, RaftProblem.GROUP_CHANGE_IN_PROGRESS.problem("its members are being changed"));
         } else if (view.standing() == Standing.LEADING) {
@@ -155,7 +155,7 @@ final class ChangePlan {
 
     private Optional<Membership> without(String node, GroupView view) {
         var members = view.members();
-        var rest = new Membership(except(members.voters(), node), List.of(), except(members.learners(), node));
+        var rest = withoutNode(members, node);
         var successor = change.joining().filter(other -> !members.isVoter(other));
         if (successor.isPresent() && !runs(successor.get(), view)) {
             block(view, census.hasAnswered(successor.get()) ? notRun(successor.get(), view) : silent(successor.get()));
@@ -219,6 +219,10 @@ final class ChangePlan {
 
     private static Membership withVoter(Membership members, String node) {
         return new Membership(plus(members.voters(), node), List.of(), except(members.learners(), node));
+    }
+
+    private static Membership withoutNode(Membership members, String node) {
+        return new Membership(except(members.voters(), node), List.of(), except(members.learners(), node));
     }
 
     private static Membership withLearner(Membership members, String node) {

@@ -86,6 +86,7 @@ final class ChangeRun {
 
     void start() {
         var begun = Promises.andThen(surveys.census(change, true), census -> {
+            surveys.introduce(change);
             stages.check(change, census);
             return whileWanted(() -> stages.before(this));
         });

@@ -1,8 +1,10 @@
 package dev.gyre.raft.membership;
 
+import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.RpcError;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.group.Group;
 import dev.gyre.raft.group.MembershipEditor;
@@ -77,6 +79,17 @@ final class GroupSurveys {
             }
             return Promises.ok(true);
         });
+    }
+
+    /** Makes the host try the address of the joining node. Every node does so, because any may lead a group that stores it. */
+    void introduce(NodeChange change) {
+        try {
+            change.joining()
+                    .ifPresent(
+                            id -> change.address().ifPresent(at -> node.peers().introduce(id, at)));
+        } catch (IllegalArgumentException e) {
+            throw new RpcError(ErrorCode.MALFORMED_REQUEST, String.valueOf(e.getMessage()));
+        }
     }
 
     NodeRequest.Groups page(NodeRequest.Survey request) {

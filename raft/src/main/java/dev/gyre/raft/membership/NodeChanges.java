@@ -54,6 +54,10 @@ public final class NodeChanges implements Service<NodeRequest, Void> {
     /** Outlasts an election, or another change that is about to end. */
     private static final Retry MAIN_RETRY = Retry.upTo(8).withBackoff(Duration.ofMillis(200), Duration.ofSeconds(1));
 
+    /** Outlasts an attempt to connect to a member's new address, and the leader's next revision of the addresses. */
+    private static final Retry ADDRESS_RETRY =
+            Retry.upTo(50).withBackoff(Duration.ofMillis(250), Duration.ofMillis(250));
+
     /** The main group of a node, and the function that serves a request to it, at its leader if necessary. */
     private record Main(String name, Function<Admin, Promise<Admin>> admin) {}
 
@@ -205,6 +209,7 @@ public final class NodeChanges implements Service<NodeRequest, Void> {
     /** The stages of a change that was requested from the main group. */
     private final class OfMain implements ChangeRun.Stages {
         private final boolean isRepeated;
+        private boolean correctsAddress;
 
         OfMain(boolean isRepeated) {
             this.isRepeated = isRepeated;
@@ -253,11 +258,45 @@ public final class NodeChanges implements Service<NodeRequest, Void> {
             }
             var redundant =
                     change.joining().filter(id -> isFinished && change.leaving().isEmpty() && !isRepeated);
-            if (redundant.isPresent() && hasNothingToJoin(redundant.get(), change, census)) {
+            correctsAddress =
+                    redundant.isPresent() && otherStoredAddress(change).isPresent();
+            if (redundant.isPresent() && !correctsAddress && hasNothingToJoin(redundant.get(), change, census)) {
                 throw new RpcError(
                         ErrorCode.PRECONDITION_FAILED,
                         RaftProblem.ALREADY_A_MEMBER.problem(redundant.get() + " is already a member"));
             }
+        }
+
+        /** Returns the address that the main group has for the joining node, if the change names another. */
+        private Optional<String> otherStoredAddress(NodeChange change) {
+            return Optional.ofNullable(groups.get(roles().home()))
+                    .filter(Group::isRunning)
+                    .flatMap(group ->
+                            change.joining().map(id -> group.addresses().get(id)))
+                    .filter(stored ->
+                            change.address().filter(at -> !at.equals(stored)).isPresent());
+        }
+
+        /** Waits for the leader to store a member's new address, which it does once the member has answered there. */
+        private Promise<Boolean> awaitAddress(NodeChange change) {
+            Promise<Boolean> stored = ADDRESS_RETRY.call(
+                    node,
+                    () -> otherStoredAddress(change).isEmpty()
+                            ? Promises.ok(true)
+                            : Promises.unavailable(
+                                    RaftProblem.GROUP_CHANGE_IN_PROGRESS.problem("the address is not stored yet")));
+            return stored.then(outcome -> Promise.of(
+                    outcome instanceof Outcome.Ok
+                            ? outcome
+                            : Outcome.of(new RpcError(
+                                    ErrorCode.PRECONDITION_FAILED,
+                                    RaftProblem.ALREADY_A_MEMBER.problem(
+                                            change.joining().orElseThrow()
+                                                    + " is already a member, at "
+                                                    + otherStoredAddress(change).orElse("another address")
+                                                    + ". It does not answer at "
+                                                    + change.address().orElseThrow()
+                                                    + ", or has another address in its --advertise or --peers")))));
         }
 
         private boolean hasNothingToJoin(String id, NodeChange change, Census census) {
@@ -270,6 +309,9 @@ public final class NodeChanges implements Service<NodeRequest, Void> {
 
         @Override
         public Promise<?> before(ChangeRun run) {
+            if (correctsAddress) {
+                return Promises.andThen(awaitAddress(run.change()), done -> prepareJobs(run));
+            }
             var entered = run.change()
                     .joining()
                     .map(id -> changeMain(
@@ -361,6 +403,7 @@ public final class NodeChanges implements Service<NodeRequest, Void> {
                 case NodeRequest.Change request -> serve(request, network);
                 case NodeRequest.Survey request -> {
                     request.begins().ifPresent(later -> unfinished.forEach(run -> run.yieldTo(later)));
+                    request.begins().ifPresent(surveys::introduce);
                     yield Promises.ok(surveys.page(request));
                 }
                 case NodeRequest.Exchange request -> surveys.exchange(request);
