@@ -96,17 +96,11 @@ public final class Operators {
 
     /** Adds the operator of a cluster if its nodes are simulated and offer an {@link Administration}, and returns whether they do. */
     public boolean addIfOffered(List<String> nodes) {
-        if (target.simulated(nodes.getFirst()).isEmpty()) {
-            return false;
+        boolean isOffered = target.simulated(nodes.getFirst()).filter(SimulatedNode::offersAdministration).isPresent();
+        if (isOffered) {
+            add(nodes, new Hooks(target));
         }
-        var hooks = new Hooks(target);
-        try {
-            hooks.administer(nodes.getFirst(), offered -> {});
-        } catch (IllegalStateException notOffered) {
-            return false;
-        }
-        add(nodes, hooks);
-        return true;
+        return isOffered;
     }
 
     /** Returns whether no role has an operator. */

@@ -445,6 +445,11 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         return identity;
     }
 
+    /** Returns whether the node is running a service that offers an administration. */
+    boolean offersAdministration() {
+        return incarnation != null && incarnation.hooks.administration != null;
+    }
+
     /** Calls the administration of the node's service, unless the node is down or paused. */
     void administer(Consumer<Administration> request) {
         var current = incarnation;
