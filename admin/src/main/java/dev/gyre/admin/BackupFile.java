@@ -8,7 +8,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import dev.gyre.core.codec.RawSurrogates;
+import dev.gyre.core.disk.DiskError;
 import dev.gyre.core.disk.DurableFiles;
+import dev.gyre.core.disk.FreeSpace;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -26,6 +29,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes backup files, which end with the SHA-256 digest of their content.
@@ -120,10 +124,12 @@ public final class BackupFile {
 
     static void write(Path file, String group, Source source) throws IOException {
         var folder = folderOf(file);
+        deleteAbandoned(folder, file);
         var unfinished = Files.createTempFile(folder, file.getFileName() + ".", ".part");
         try {
             try (var channel = FileChannel.open(unfinished, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
                 var digest = newDigest();
+                lock(channel);
                 var out = Channels.newOutputStream(channel);
                 source.writeTo(new DigestOutputStream(out, digest));
                 var sha256 = HexFormat.of().formatHex(digest.digest());
@@ -136,9 +142,52 @@ public final class BackupFile {
                 channel.force(true);
             }
             DurableFiles.replace(unfinished, file);
+        } catch (IOException e) {
+            throw DiskError.of(e) == DiskError.FULL ? new IOException(noRoom(file, e.getMessage()), e) : e;
         } finally {
             Files.deleteIfExists(unfinished);
         }
+    }
+
+    /** Deletes what killed backups to the same file have left. */
+    private static void deleteAbandoned(Path folder, Path file) throws IOException {
+        var name = Pattern.compile(Pattern.quote(file.getFileName() + ".") + "[0-9]+\\.part");
+        try (var parts = Files.newDirectoryStream(folder, other -> name.matcher(other.getFileName().toString()).matches())) {
+            for (var part : parts) {
+                if (isAbandoned(part)) {
+                    Files.deleteIfExists(part);
+                }
+            }
+        }
+    }
+
+    /** A backup locks its file while it runs. A file that cannot be examined may be in use. */
+    private static boolean isAbandoned(Path part) {
+        try (var channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
+            return  channel.tryLock() != null;
+        } catch (IOException | OverlappingFileLockException inUse) {
+            return false;
+        }
+    }
+
+    private static void lock(FileChannel channel) {
+        try {
+            var unused = channel.tryLock(); // closing the channel releases it
+        } catch (IOException | OverlappingFileLockException unsupported) {
+            // Without locks, no other backup can lock the file either, and so none deletes it.
+        }
+    }
+
+    /** Throws unless the disk of a file has room for a backup of the given size. */
+    static void requireRoom(Path file, long bytes) throws IOException {
+        long freeBytes = FreeSpace.freeBytes(folderOf(file));
+        if (freeBytes < bytes) {
+            throw new IOException(noRoom(file, "it has " + bytes + " bytes, and only " + freeBytes + " are free"));
+        }
+    }
+
+    private static String noRoom(Path file, @Nullable String detail) {
+        return "the backup does not fit on the disk of " + file + ": " + detail + ". Free some space, or name a file on another disk";
     }
 
     /** Returns the folder in which a backup is to be written, after checking that this can work. */

@@ -31,7 +31,7 @@ final class BackupTransfer {
         var unused = BackupFile.folderOf(file);
         for (int attempt = 1; ; attempt++) {
             try {
-                BackupFile.write(file, requests.group(), this::download);
+                BackupFile.write(file, requests.group(), out -> download(file, out));
                 return;
             } catch (RpcError e) {
                 boolean isNodeLost = !e.isDefinite() || e.code().equals(ErrorCode.PRECONDITION_FAILED);
@@ -42,7 +42,7 @@ final class BackupTransfer {
         }
     }
 
-    private void download(OutputStream out) throws IOException {
+    private void download(Path file, OutputStream out) throws IOException {
         var unused = requests.report(); // fails sooner than the first part if no node can be reached
         long id = 0;
         long offset = 0;
@@ -50,6 +50,9 @@ final class BackupTransfer {
             var request = new GroupRequest.ReadBackup(requests.group(), id, offset);
             var part = (GroupRequest.BackupPart)
                     (id == 0 ? requests.readWhileLed(request, wholeStateTimeout) : requests.call(request, timeout));
+            if (id == 0) {
+                BackupFile.requireRoom(file, part.size());
+            }
             out.write(part.bytes());
             id = part.backup();
             offset += part.bytes().length;

@@ -34,6 +34,39 @@ class BackupFileTest {
     }
 
     @Test
+    void fileOfAKilledBackupIsDeletedByTheNext() throws IOException {
+        var killed = Files.writeString(folder.resolve("backup.json.123.part"), "{");
+        var other = Files.writeString(folder.resolve("backup.json.old.123.part"), "{");
+        written();
+        assertThat(killed).doesNotExist();
+        assertThat(other).exists();
+    }
+
+    @Test
+    void fileOfARunningBackupIsKept() throws IOException {
+        var file = folder.resolve("backup.json");
+        BackupFile.write(file, "", out -> {
+            BackupFile.write(file, "{\"other\":1}".getBytes(UTF_8));
+            out.write(STATE);
+        });
+        assertThat(BackupFile.read(file)).isEqualTo(STATE);
+    }
+
+    @Test
+    void targetWithoutRoomIsNamed() {
+        var file = folder.resolve("backup.json");
+        assertThatIOException()
+                .isThrownBy(() -> BackupFile.requireRoom(file, 1L << 62))
+                .withMessageContainingAll(file.toString(), "Free some space");
+        assertThatIOException()
+                .isThrownBy(() -> BackupFile.write(file, "", out -> {
+                    throw new IOException("No space left on device");
+                }))
+                .withMessageContainingAll(file.toString(), "No space left on device", "Free some space");
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
     void everyTruncationIsRefused() throws IOException {
         var file = written();
         var whole = Files.readAllBytes(file);

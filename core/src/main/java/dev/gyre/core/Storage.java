@@ -79,6 +79,26 @@ public interface Storage {
         return Optional.empty();
     }
 
+    /**
+     * Returns the number of bytes that can still be written to the disk, or {@link Long#MAX_VALUE} if no limit is known. This
+     * may take a system call. Unlike the other methods, it may also be called by {@linkplain StorageFile#background
+     * background work}.
+     *
+     * @since 0.6.0
+     */
+    default long freeBytes() {
+        return Long.MAX_VALUE;
+    }
+
+    /**
+     * Returns the size of the disk in bytes, or {@link Long#MAX_VALUE} if it is not known.
+     *
+     * @since 0.6.0
+     */
+    default long totalBytes() {
+        return Long.MAX_VALUE;
+    }
+
     /** The result of a successful sync. It carries no data. */
     record Synced() {}
 

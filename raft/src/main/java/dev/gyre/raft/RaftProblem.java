@@ -187,5 +187,13 @@ public enum RaftProblem implements ProblemCode {
     MACHINE_FAILED,
 
     /** The states, sessions and timers of the node's groups fill their share of its memory. */
-    NODE_MEMORY_FULL
+    NODE_MEMORY_FULL,
+
+    /**
+     * The disk of a member has no room for its reserve, or for a snapshot, a backup or a restore. A request that fails with this
+     * code has had no effect.
+     *
+     * @since 0.6.0
+     */
+    DISK_FULL
 }

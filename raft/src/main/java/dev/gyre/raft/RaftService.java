@@ -170,6 +170,7 @@ public final class RaftService<E> {
      *   <li>{@link RaftEvent.ProposalFailed}: the value has not been committed and never will be. This happens, for
      *       example, if the value is too large, if no leader is found within the {@linkplain RaftOptions.Proposing
      *       proposal timeout} (two seconds by default), or if this node is {@linkplain #load overloaded}, not a member,
+     *       short of {@linkplain RaftProblem#DISK_FULL disk space} together with too many others,
      *       or not {@linkplain #isRunning running}.
      *   <li>{@link RaftEvent.ProposalUnknown}: the value may or may not be committed. If it is, it is delivered like
      *       the proposal of another node, without {@code here}.
@@ -297,6 +298,7 @@ public final class RaftService<E> {
      *
      * <p>On hosts with threads, the writer runs on another thread while the node continues to apply entries. It must
      * therefore write from a copy of the state, or from an immutable one. An exception from the writer stops the node.
+     * If the disk has no room, the group keeps its log and asks again later.
      *
      * <p>One snapshot is written at a time. The writer is never called if a later snapshot is provided while it is
      * waiting, or if the group already has a snapshot that is at least as recent.
@@ -665,7 +667,7 @@ public final class RaftService<E> {
 
     /**
      * Declares that Gyre itself manages the state of this group. A simulation then does not compare its snapshots, and a
-     * graceful stop does not ask for one.
+     * graceful stop does not ask for one. Its proposals may use the reserve of the disk.
      *
      * @hidden
      * @since 0.5.0
@@ -673,6 +675,7 @@ public final class RaftService<E> {
     @Internal
     public void declareOwnState() {
         group.sampleSnapshotsBy(Optional.empty());
+        group.allowUseOfReserve();
         group.storeAtStopBy(() -> Promise.of(new Outcome.Ok<>(false)));
     }
 

@@ -49,6 +49,16 @@ record RecordedStorage(Storage storage, NodeRecorder recorder) implements Storag
     }
 
     @Override
+    public long freeBytes() {
+        return storage.freeBytes();
+    }
+
+    @Override
+    public long totalBytes() {
+        return storage.totalBytes();
+    }
+
+    @Override
     public String describe(String name) {
         return storage.describe(name);
     }

@@ -12,6 +12,7 @@ import dev.gyre.core.StorageFile;
 import dev.gyre.core.config.Configuration;
 import dev.gyre.core.disk.DiskError;
 import dev.gyre.core.disk.DurableFiles;
+import dev.gyre.core.disk.FreeSpace;
 import dev.gyre.core.log.SafeLogger;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -200,6 +201,16 @@ public final class DirectoryStorage implements Storage, AutoCloseable {
     @Override
     public Optional<Path> folder() {
         return Optional.of(folder);
+    }
+
+    @Override
+    public long freeBytes() {
+        return FreeSpace.freeBytes(folder);
+    }
+
+    @Override
+    public long totalBytes() {
+        return FreeSpace.totalBytes(folder);
     }
 
     @Override

@@ -37,6 +37,16 @@ record CallbackGuardedStorage(NodeLoop node, Storage host) implements Storage {
     }
 
     @Override
+    public long freeBytes() {
+        return host.freeBytes();
+    }
+
+    @Override
+    public long totalBytes() {
+        return host.totalBytes();
+    }
+
+    @Override
     public String describe(String name) {
         return host.describe(name);
     }

@@ -52,6 +52,8 @@ final class SimulatedDisk {
     private long namesSettled;
     private double usualSlowness = 1;
     private double slowdown = 1;
+    private long totalBytes = Long.MAX_VALUE;
+    private long capacityBytes = Long.MAX_VALUE;
     private boolean isFull;
     private boolean isFailing;
     private boolean isHung;
@@ -129,6 +131,20 @@ final class SimulatedDisk {
     /** Sets whether the disk is full. */
     void fill(boolean full) {
         isFull = full;
+    }
+
+    /** Gives the disk a fixed size, of which the files of other programs take a part. */
+    void resize(long bytes, long otherBytes) {
+        totalBytes = bytes;
+        capacityBytes = bytes - otherBytes;
+    }
+
+    private long freeBytes() {
+        if (totalBytes == Long.MAX_VALUE) {
+            return Long.MAX_VALUE;
+        }
+        long usedBytes = visible.values().stream().mapToLong(SimulatedFileContents::size).sum();
+        return Math.max(0, capacityBytes - usedBytes);
     }
 
     /** Sets whether syncs fail. */
@@ -251,6 +267,16 @@ final class SimulatedDisk {
         }
 
         @Override
+        public long freeBytes() {
+            return SimulatedDisk.this.freeBytes();
+        }
+
+        @Override
+        public long totalBytes() {
+            return totalBytes;
+        }
+
+        @Override
         public Promise<Synced> sync() {
             LongConsumer done = mark -> settleNames(mark, () -> true);
             LongConsumer failed = mark -> {
@@ -287,15 +313,24 @@ final class SimulatedDisk {
             file.write(position, Arrays.copyOf(bytes, fits));
             checkRoom(name, position + fits);
         }
+        long growth = position + bytes.length - file.size();
+        if (growth > 0 && growth > freeBytes()) {
+            int fits = (int) (bytes.length - growth + freeBytes());
+            file.write(position, Arrays.copyOf(bytes, fits));
+            throw full(name, position + fits);
+        }
         file.write(position, bytes);
     }
 
     private void checkRoom(String name, long offset) {
         timeline.audit().used(Resource.DISK);
         if (isFull) {
-            throw new StorageException(
-                    Kind.FULL, "the disk of " + node + " is full: file " + name + ", offset " + offset);
+            throw full(name, offset);
         }
+    }
+
+    private StorageException full(String name, long offset) {
+        return new StorageException(Kind.FULL, "the disk of " + node + " is full: file " + name + ", offset " + offset);
     }
 
     Promise<Storage.Synced> sync(String name, SimulatedFileContents file, Incarnation incarnation) {

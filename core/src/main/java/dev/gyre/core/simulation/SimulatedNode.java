@@ -544,6 +544,11 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         disk.fill(isFull);
     }
 
+    /** See {@link SimulationRun#resizeDisk}. */
+    public void resizeDisk(long totalBytes, long otherBytes) {
+        disk.resize(totalBytes, otherBytes);
+    }
+
     /** Sets whether syncs fail. */
     public void failSyncs(boolean isFailing) {
         findings.diskFault();

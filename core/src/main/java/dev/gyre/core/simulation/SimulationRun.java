@@ -420,6 +420,17 @@ public final class SimulationRun<M> {
         cluster.scripted().inject(fault);
     }
 
+    /**
+     * Gives the disk of a node a fixed size, of which the files of other programs take {@code otherBytes}.
+     *
+     * @hidden
+     * @since 0.6.0
+     */
+    @Internal
+    public void resizeDisk(String node, long totalBytes, long otherBytes) {
+        cluster.node(node).resizeDisk(totalBytes, otherBytes);
+    }
+
     /** Goes through the phases of a run: faults, the time to settle, the last requests, and the checks. */
     void play(Scenario<M> scenario) {
         cluster.startFaults();

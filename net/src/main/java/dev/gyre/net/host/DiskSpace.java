@@ -51,7 +51,7 @@ final class DiskSpace {
             return Optional.empty();
         }
         var text = "only " + (free >> 20) + " of " + (total >> 20) + " MiB are free on the disk of " + folder
-                + ", and the node stops when it cannot write. Free some space, or enlarge the disk";
+                + ", and writes are refused when it is full. Free some space, or enlarge the disk";
         return Optional.of(new Finding("disk space", Severity.WARNING, NodeProblem.DISK_FILLING.problem(text)));
     }
 

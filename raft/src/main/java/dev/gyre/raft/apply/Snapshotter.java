@@ -157,7 +157,12 @@ public final class Snapshotter<E> {
         unansweredRequests = 0;
         store.save(save.metadata, save.writer)
                 .whenDone(snapshot -> loop.runVital(() -> {
-                    snapshot.orThrow();
+                    if (snapshot instanceof Outcome.Failed) {
+                        // The disk has no room. The log is intact, so a later snapshot may be of the same index.
+                        latestIndex = next == null ? 0 : latestIndex;
+                    } else {
+                        snapshot.orThrow();
+                    }
                     finish(save);
                 }));
     }

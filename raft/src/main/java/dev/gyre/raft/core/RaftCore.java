@@ -210,6 +210,11 @@ public final class RaftCore<E> {
                 + ENTRY_OBJECTS_BYTES * (log.lastIndex() - log.base().index());
     }
 
+    /** Returns the size of the applied entries that follow the latest snapshot. */
+    public long appliedBytes() {
+        return node.replica().appliedBytes();
+    }
+
     /** Lowers {@link Compaction#retainedBytes} to {@code bytes}, from the next step on. It never raises it. */
     public void retainAtMost(long bytes) {
         node.replica().retainAtMost(bytes);

@@ -85,6 +85,10 @@ final class ReplicaLogState<E> {
         return snapshot;
     }
 
+    long appliedBytes() {
+        return appliedBytes;
+    }
+
     long commitIndex() {
         return commitIndex;
     }

@@ -5,6 +5,8 @@ import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.StorageException;
+import dev.gyre.core.disk.DiskError;
 import dev.gyre.core.log.FailureText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -60,6 +62,14 @@ public final class Attempt<T extends @Nullable Object> {
         return cause instanceof IOException && cause.getClass().getName().startsWith("java.")
                 ? failure.toString()
                 : FailureText.of(failure);
+    }
+
+    /** Returns the exception that stops a node for a failure. A full disk is no defect of the program. */
+    static RuntimeException fatal(String what, Throwable failure) {
+        var text = what + ": " + describe(failure);
+        return failure instanceof IOException io && DiskError.of(io) == DiskError.FULL
+                ? new StorageException(StorageException.Kind.FULL, text + ". Free some disk space and restart the node", failure)
+                : new InvariantViolation(text, failure);
     }
 
     /** Returns the value, or throws what the work has thrown. */

@@ -9,7 +9,9 @@ import dev.gyre.core.Timer;
 import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.admin.GroupRequest;
+import dev.gyre.raft.group.DiskGuard;
 import dev.gyre.raft.group.Promises;
+import dev.gyre.raft.storage.Headroom;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -100,6 +102,13 @@ final class Backups {
         return part(found.backup, offset);
     }
 
+    /** Refuses a backup whose temporary files would not fit. The client asks another member if that may help. */
+    static void requireSpace(DiskGuard disk, long bytes) {
+        disk.refusalOfBackup(bytes).ifPresent(reason -> {
+            throw new RpcError(disk.hasBetterMember() ? ErrorCode.TEMPORARILY_UNAVAILABLE : ErrorCode.ABORT, reason);
+        });
+    }
+
     /** Returns a whole backup in one array. */
     Promise<byte[]> copy() {
         return Promises.andThen(state.get(), encoded -> {
@@ -148,7 +157,7 @@ final class Backups {
 
     private Taken write(long id, State.Image image) throws IOException {
         var spool = folder.isPresent() ? Spool.create(folder, FILE_PREFIX + id) : Spool.temporary(scratch);
-        try (var out = spool.append()) {
+        try (var out = Headroom.limit(spool.append(), folder.or(() -> scratch))) {
             image.write(out);
         } catch (IOException | RuntimeException e) {
             spool.delete();

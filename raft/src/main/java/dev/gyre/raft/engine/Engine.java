@@ -58,6 +58,9 @@ public final class Engine implements StateAdmin {
     /** A rollback that waits longer for its savepoint starts from the snapshot before it. */
     private static final Duration SAVEPOINT_TIMEOUT = Duration.ofSeconds(30);
 
+    /** A repaired state that does not fit on the disk is stored again after this time. */
+    private static final Duration STORE_RETRY_DELAY = Duration.ofSeconds(5);
+
     /** A follower whose committed entries have waited longer could not serve at once as the leader. */
     private static final Duration MAX_SUCCESSOR_LAG = Duration.ofMillis(50);
 
@@ -209,6 +212,7 @@ public final class Engine implements StateAdmin {
                         .accept((double) limit));
         share = internals.stateBudget().share();
         quota.attach(state, isBudgeted ? Optional.of(share) : Optional.empty());
+        quota.watchDisks(internals.disk()::refusal);
         quota.recount();
         admin.manageState(this);
         raft.declareOwnState();
@@ -556,6 +560,12 @@ public final class Engine implements StateAdmin {
             if (isStored.orThrow()) {
                 reportObjection();
                 repaired.complete(isStored);
+            } else if (internals.disk().snapshotFailure().isPresent()) {
+                node.timers().after(STORE_RETRY_DELAY, () -> {
+                    if (raft.isRunning()) {
+                        storeRepaired(repaired);
+                    }
+                });
             }
         });
     }
@@ -665,6 +675,9 @@ public final class Engine implements StateAdmin {
 
     @Override
     public Promise<GroupRequest.BackupPart> readBackup(long id, long offset) {
+        if (id == 0 && raft.isRunning() && holder.folder().isEmpty()) {
+            Backups.requireSpace(internals.disk(), raft.status().core().snapshot().sizeBytes());
+        }
         return backups.read(id, offset);
     }
 

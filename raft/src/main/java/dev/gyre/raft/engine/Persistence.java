@@ -218,9 +218,10 @@ final class Persistence {
             return Promises.ok(true);
         }
         var durable = new Promise<Boolean>();
+        long failures = raft.internals().disk().failedSnapshots();
         encodeSnapshot().whenDone(isWritten -> {
             if (isWritten.orThrow()) {
-                awaitSnapshot(index, durable);
+                awaitSnapshot(index, failures, durable);
             } else {
                 durable.complete(isWritten);
             }
@@ -232,11 +233,13 @@ final class Persistence {
         return raft.status().core().snapshot().last().index();
     }
 
-    private void awaitSnapshot(long index, Promise<Boolean> durable) {
+    private void awaitSnapshot(long index, long failures, Promise<Boolean> durable) {
         if (snapshotIndex() >= index || !raft.isRunning()) {
             durable.complete(new Outcome.Ok<>(raft.isRunning()));
+        } else if (raft.internals().disk().failedSnapshots() > failures) {
+            durable.complete(new Outcome.Ok<>(false));
         } else {
-            node.timers().after(DURABILITY_POLL, () -> awaitSnapshot(index, durable));
+            node.timers().after(DURABILITY_POLL, () -> awaitSnapshot(index, failures, durable));
         }
     }
 

@@ -9,6 +9,7 @@ import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Timer;
+import dev.gyre.core.disk.FreeSpace;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.admin.AdministeredGroup;
@@ -71,6 +72,9 @@ final class Restores {
     /** A client sends one step at a time, so this leaves ample room for retries. */
     private static final int MAX_PROPOSED = 64;
 
+    /** The log of a state on disk is cut during an upload, by default long before it has this size. */
+    private static final long MAX_LOG_BYTES = 256L << 20;
+
     private final NodeContext<?, Runnable> node;
     private final RaftService<?> raft;
     private final Peers peers;
@@ -123,6 +127,13 @@ final class Restores {
                     ErrorCode.MALFORMED_REQUEST,
                     "a part may have at most " + maxPartBytes + " bytes, but has " + bytes.length);
         }
+        var shortage = raft.internals().disk().anyShortage();
+        if (shortage.isPresent()) {
+            // Discarding the upload frees its space.
+            return andThen(
+                    andThen(read.get(), view -> abort(id, view.upload(id).received())),
+                    aborted -> Promise.of(Outcome.of(refusal(shortage.get().prefixed("the restore has been cancelled: ")))));
+        }
         // Without an upload, the members have not agreed to the restore.
         return andThen(
                         read.get(),
@@ -174,6 +185,7 @@ final class Restores {
     /** Checks whether this node could apply a restore. */
     Promise<Boolean> check(long id, long size) {
         requireRoom(size);
+        requireSpace(size, id == 0);
         if (id == 0) {
             return Promises.ok(true);
         }
@@ -181,6 +193,29 @@ final class Restores {
         return andThen(andThen(read.get(), view -> verify(view.upload(id))), sizeBytes -> {
             requireRoom(sizeBytes);
             return Promises.ok(true);
+        });
+    }
+
+    /**
+     * Checks the disks. The upload and the restored state each take the size of the backup. Until then, the log and a snapshot
+     * may each hold the upload once more.
+     */
+    private void requireSpace(long size, boolean isBeforeUpload) {
+        long bytes = Math.min(size, Long.MAX_VALUE / 8);
+        long stateBytes = isBeforeUpload ? 2 * bytes : bytes;
+        long logBytes = isBeforeUpload ? 2 * bytes : 0;
+        var folder = holder.folder();
+        if (folder.isPresent()) {
+            logBytes = Math.min(logBytes, MAX_LOG_BYTES);
+            long freeBytes = FreeSpace.freeBytes(folder.get());
+            if (freeBytes < stateBytes + logBytes) {
+                throw refusal(RaftProblem.DISK_FULL.problem(node.nodeId() + " needs " + (stateBytes + logBytes)
+                        + " bytes for the restore, but only " + freeBytes + " bytes are free on its disk at " + folder.get()
+                        + ". Free some space, or enlarge the disk"));
+            }
+        }
+        raft.internals().disk().refusalOfFiles(folder.isPresent() ? logBytes : stateBytes + logBytes, "the restore").ifPresent(reason -> {
+            throw refusal(reason);
         });
     }
 

@@ -16,6 +16,7 @@ import dev.gyre.raft.admin.StateAdmin;
 import dev.gyre.raft.apply.OwnEntries;
 import dev.gyre.raft.group.GroupInternals;
 import dev.gyre.raft.group.Promises;
+import dev.gyre.raft.storage.Headroom;
 import dev.gyre.raft.storage.SnapshotWriter;
 import dev.gyre.raft.wire.OwnEntry;
 import java.io.BufferedInputStream;
@@ -109,13 +110,17 @@ public final class ServiceBackups implements StateAdmin, OwnEntries {
     @Override
     public Promise<GroupRequest.BackupPart> readBackup(long id, long offset) {
         requireSnapshots();
+        if (id == 0 && raft.isRunning()) {
+            // The snapshot is copied twice.
+            Backups.requireSpace(group.disk(), 2 * raft.status().core().snapshot().sizeBytes());
+        }
         return backups.read(id, offset);
     }
 
     private Promise<Images.Encoded> capture() {
         var snapshot = Promises.andThen(raft.read(), index -> {
             var stored = new Promise<Long>();
-            awaitSnapshot(Math.max(1, group.stateIndex()), 0, stored);
+            awaitSnapshot(Math.max(1, group.stateIndex()), 0, group.disk().failedSnapshots(), stored);
             return stored;
         });
         return node.guarded(Promises.andThen(
@@ -126,13 +131,16 @@ public final class ServiceBackups implements StateAdmin, OwnEntries {
                                 .map(image -> new Images.Encoded(index, image))))));
     }
 
-    private void awaitSnapshot(long index, int polls, Promise<Long> stored) {
+    private void awaitSnapshot(long index, int polls, long failures, Promise<Long> stored) {
         if (!raft.isRunning()) {
             stored.complete(Outcome.of(new RpcError(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
                     RaftProblem.GROUP_STOPPED.problem("the group has been stopped"))));
         } else if (raft.status().core().snapshot().last().index() >= index) {
             stored.complete(new Outcome.Ok<>(index));
+        } else if (group.disk().failedSnapshots() > failures && group.disk().snapshotFailure().isPresent()) {
+            var reason = group.disk().snapshotFailure().get();
+            stored.complete(Outcome.of(new RpcError(ErrorCode.ABORT, reason.prefixed("a backup needs a snapshot, but "))));
         } else if (polls == REQUESTS_MAX * POLLS_PER_REQUEST) {
             stored.complete(
                     Outcome.of(
@@ -146,7 +154,7 @@ public final class ServiceBackups implements StateAdmin, OwnEntries {
             if (polls % POLLS_PER_REQUEST == 0) {
                 group.askForSnapshot();
             }
-            node.timers().after(POLL_INTERVAL, () -> awaitSnapshot(index, isWriting ? 0 : polls + 1, stored));
+            node.timers().after(POLL_INTERVAL, () -> awaitSnapshot(index, isWriting ? 0 : polls + 1, failures, stored));
         }
     }
 
@@ -158,7 +166,7 @@ public final class ServiceBackups implements StateAdmin, OwnEntries {
             upload.get().discard();
         }
         var spool = Spool.temporary(scratch);
-        try (var out = spool.append()) {
+        try (var out = Headroom.limit(spool.append(), scratch)) {
             state.writeHeader(out);
             in.transferTo(out);
         } catch (IOException | RuntimeException e) {
@@ -216,9 +224,7 @@ public final class ServiceBackups implements StateAdmin, OwnEntries {
         Background.run(node, () -> holder.apply(index, ControlBytes.decode(content)), result -> {
             var failure = result.failure().or(() -> holder.failure().map(StateFailure::cause));
             if (failure.isPresent()) {
-                throw new InvariantViolation(
-                        "cannot apply the step of a restore at index " + index + ": " + Attempt.describe(failure.get()),
-                        failure.get());
+                throw Attempt.fatal("cannot apply the step of a restore at index " + index, failure.get());
             }
             prepared.complete(new Outcome.Ok<>(() -> applied(index, term, result.get())));
         });

@@ -1,5 +1,6 @@
 package dev.gyre.raft.engine;
 
+import dev.gyre.raft.storage.Headroom;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -11,7 +12,7 @@ record SpooledImage(Spool spool, OptionalLong sizeBytes, Optional<State.Hash> ha
     /** Copies an image, which stays open. */
     static SpooledImage of(State.Image image, Optional<Path> scratch) throws IOException {
         var spool = Spool.temporary(scratch);
-        try (var out = spool.append()) {
+        try (var out = Headroom.limit(spool.append(), scratch)) {
             image.write(out);
         } catch (IOException | RuntimeException e) {
             spool.delete();

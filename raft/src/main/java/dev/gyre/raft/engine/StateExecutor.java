@@ -1,6 +1,5 @@
 package dev.gyre.raft.engine;
 
-import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
@@ -98,8 +97,7 @@ final class StateExecutor {
         Consumer<Attempt<T>> completion = result -> {
             var failure = result.failure();
             if (failure.isPresent()) {
-                throw new InvariantViolation(
-                        "the replica cannot " + activity.get() + ": " + Attempt.describe(failure.get()), failure.get());
+                throw Attempt.fatal("the replica cannot " + activity.get(), failure.get());
             }
             then.accept(result.get());
         };

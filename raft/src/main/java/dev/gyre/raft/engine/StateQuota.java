@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Keeps the state from outgrowing the heap.
@@ -86,6 +87,9 @@ public final class StateQuota {
     private long restNanos;
     private long lastMeasuringNanos;
 
+    private Supplier<Optional<Problem>> disks = Optional::empty;
+    private volatile Optional<Problem> diskRefusal = Optional.empty();
+
     /** Why the last measurement has failed. */
     private volatile Optional<Problem> defect = Optional.empty();
 
@@ -105,6 +109,18 @@ public final class StateQuota {
     void attach(State measured, Optional<StateBudget.Share> ofNode) {
         state = Optional.of(measured);
         share = ofNode;
+    }
+
+    /** Makes this quota refuse whatever may grow the state while the supplier returns a lack of disk space. */
+    void watchDisks(Supplier<Optional<Problem>> refusal) {
+        disks = refusal;
+    }
+
+    /** Returns whether requests have to be {@linkplain #admit admitted}. Only the node's thread may call this. */
+    public boolean restrictsRequests() {
+        var refusal = disks.get();
+        diskRefusal = refusal;
+        return refusal.isPresent() || isExceeded();
     }
 
     Optional<Long> limitBytes() {
@@ -140,11 +156,15 @@ public final class StateQuota {
     }
 
     /**
-     * Checks a request before it is proposed, while the quota {@linkplain #isExceeded is exceeded}.
+     * Checks a request before it is proposed, while the quota {@linkplain #restrictsRequests restricts requests}.
      *
      * @throws RpcError if the request must not be proposed
      */
     public void admit(Object request, Growth growth) {
+        var lackOfSpace = diskRefusal;
+        if (lackOfSpace.isPresent() && growth != Growth.NONE) {
+            throw new RpcError(ErrorCode.ABORT, lackOfSpace.get());
+        }
         if (growth == Growth.NONE || (growth == Growth.UNKNOWN && !hasGrown.getOrDefault(request.getClass(), false))) {
             return;
         }

@@ -160,6 +160,7 @@ public final class Group<E> implements JoiningReplica<E> {
     private final Quiescence quiescence;
     private final ApplyQueue<E> applyQueue;
     private final AdmissionControl admission;
+    private final DiskGuard diskGuard;
     private final DeferredMessages earlyMessages = new DeferredMessages();
 
     private final List<Snapshot> snapshotsBeingCopied = new ArrayList<>();
@@ -180,6 +181,9 @@ public final class Group<E> implements JoiningReplica<E> {
 
     private boolean hasDeliveryEnded;
     private boolean isProbed;
+
+    /** Whether the service decides itself which of its entries may use the reserve of the disk. */
+    private boolean mayUseReserve;
 
     /** Whether the state may be wrong, so that this replica must not pass it on, and had better not lead. */
     private boolean isWithholding;
@@ -261,6 +265,7 @@ public final class Group<E> implements JoiningReplica<E> {
         this.quiescence = new Quiescence(timing, loop, census, shared.liveness(), new SleepingReplica());
         this.applyQueue = new ApplyQueue<>(label, loop, census, timing, events, new ApplyListener(events));
         this.admission = new AdmissionControl(options, loop, shared.memoryBudget(), applyQueue);
+        this.diskGuard = new DiskGuard(label, loop, shared.diskBudget(), logWriter, new StoringReplica());
     }
 
     private long electionTimeouts(int count) {
@@ -296,6 +301,9 @@ public final class Group<E> implements JoiningReplica<E> {
         var proposals = new ProposalRouter<>(options, loop, admission, this::send, new ProposalListener(), term);
         running = new Running<>(core, new HeartbeatFastPath<>(core), filter, proposals, damageReporter);
         prepareForSelfPersistence();
+        if (options.durability().isDurable()) {
+            diskGuard.start();
+        }
         leadership = core.status().leadership();
         if (state.snapshot().last().index() > 0) {
             applyQueue.addRestore(state.snapshot());
@@ -471,6 +479,15 @@ public final class Group<E> implements JoiningReplica<E> {
         return shared.stateBudget();
     }
 
+    DiskGuard diskGuard() {
+        return diskGuard;
+    }
+
+    /** Lets proposals pass while the disks are full, because the service refuses its clients' writes itself, or has none. */
+    public void allowUseOfReserve() {
+        mayUseReserve = true;
+    }
+
     GroupHealth health() {
         return health;
     }
@@ -519,6 +536,7 @@ public final class Group<E> implements JoiningReplica<E> {
         problems.addAll(
                 membershipChanges.problems(this::liveMembers, shared.node().peers()::addressOf));
         nodeCheck.get().ifPresent(problems::add);
+        diskGuard.problem().ifPresent(problems::add);
         problems.addAll(results.problems());
         for (var damage : logWriter.damages()) {
             problems.add(RaftProblem.LOG_DAMAGED.problem(
@@ -595,6 +613,7 @@ public final class Group<E> implements JoiningReplica<E> {
     Set<String> willingMembers() {
         var willing = liveMembers();
         willing.removeIf(shared.liveness()::isDraining);
+        willing.removeIf(diskGuard::shouldFollow);
         return willing;
     }
 
@@ -913,6 +932,7 @@ public final class Group<E> implements JoiningReplica<E> {
         quiescence.stop();
         batchThrottle.leadershipChanged();
         memoryShare.release();
+        diskGuard.stop();
         if (leadership.role() != RoleName.FOLLOWER || leadership.leader().isPresent()) {
             leadership = new Notice.LeadershipChanged(RoleName.FOLLOWER, leadership.term(), Optional.empty());
             applyQueue.add(new RaftEvent.LeaderChanged<>(RoleName.FOLLOWER, leadership.term(), Optional.empty()));
@@ -998,6 +1018,9 @@ public final class Group<E> implements JoiningReplica<E> {
         switch (message) {
             case RaftForward forward when parts != null -> parts.proposals.receiveForward(src, forward, leadership);
             case RaftForwardFailed notice when notice.program() != null -> programs.receive(src, notice.program());
+            case RaftForwardFailed notice when notice.tickets().isEmpty() && notice.toProblem().is(RaftProblem.DISK_FULL) ->
+                diskGuard.reported(src, notice.reason());
+            case RaftWire.RaftSnapshot dropped when !diskGuard.fitsSnapshot(dropped.chunk().snapshot().sizeBytes() - dropped.chunk().offset()) -> {}
             case RaftForwardFailed failure
             when parts != null -> {
                 parts.proposals.receiveFailure(failure);
@@ -1034,6 +1057,11 @@ public final class Group<E> implements JoiningReplica<E> {
             throw malformed(src, e);
         }
         readiness.leaderCommitted(append.commit());
+        if (decoded instanceof Message.AppendEntries<Proposal<E>> message
+                && !message.entries().isEmpty()
+                && diskGuard.refusalOfEntries(LogWriter.sizeOf(message.entries()), false).isPresent()) {
+            return; // the leader sends it again
+        }
         step(new Input.Received<>(decoded));
     }
 
@@ -1062,6 +1090,7 @@ public final class Group<E> implements JoiningReplica<E> {
     private void tick() {
         var parts = running();
         long now = loop.nowNanos();
+        diskGuard.tick(now);
         boolean isSkipped = quiescence.skipsTick();
         checkProgress(parts, isSkipped);
         if (isSkipped) {
@@ -1090,7 +1119,11 @@ public final class Group<E> implements JoiningReplica<E> {
         membershipChanges.resumeInherited();
         if (selfPersistence != null) {
             cutLog();
-            selfPersistence.tendCheckpoint(parts.core);
+            selfPersistence.tendCheckpoint(parts.core, !diskGuard.hasJustFailed(now));
+        }
+        boolean lacksRoom = diskGuard.shouldFollow(loop.nodeId());
+        if (lacksRoom && leadership.role() == RoleName.LEADER) {
+            leadershipPolicy.stepAside(now);
         }
         refusal().ifPresent(parts.proposals::failQueued);
         parts.core.doubtLeader(leadershipPolicy.doubtsLeader(now));
@@ -1109,7 +1142,7 @@ public final class Group<E> implements JoiningReplica<E> {
                 parts.filter.forEachSilence((member, nanos) -> excuseIfPausing(member, nanos, parts.core));
             }
             parts.core.avoidLeadership(
-                    isWithholding || shared.liveness().isDraining() || leadershipPolicy.avoidsLeading(now));
+                    lacksRoom || isWithholding || shared.liveness().isDraining() || leadershipPolicy.avoidsLeading(now));
             step(new Input.Tick<>());
         } else {
             tickTimer.arm(parts.core.nextDeadlineNanos());
@@ -1242,7 +1275,7 @@ public final class Group<E> implements JoiningReplica<E> {
                     .ifPresent(bytes -> sendFromCore(chunk.with(bytes)));
         }
         if (output.write().isPresent()) {
-            logWriter.write(output.write().get());
+            shared.diskBudget().spend(logWriter.write(output.write().get()));
         }
         deferredSends.add(output.afterToken(), output.sendWhenDurable());
         if (output.restore().isPresent()) {
@@ -1344,6 +1377,7 @@ public final class Group<E> implements JoiningReplica<E> {
         if (changed.term() != leadership.term()) {
             leadershipPolicy.trustLeader();
             running().core.doubtLeader(false);
+            diskGuard.termChanged();
         }
         leadership = changed;
         if (selfPersistence != null && changed.role() == RoleName.LEADER) {
@@ -1396,6 +1430,11 @@ public final class Group<E> implements JoiningReplica<E> {
         public void damaged() {
             quiescence.wake();
             compactLog(Long.MAX_VALUE);
+        }
+
+        @Override
+        public void writing(Promise<Snapshot> snapshot) {
+            diskGuard.writing(snapshot);
         }
     }
 
@@ -1472,7 +1511,16 @@ public final class Group<E> implements JoiningReplica<E> {
     private final class ProposalListener implements ProposalRouter.Listener<E> {
         @Override
         public Optional<Problem> refusalOf(byte[] value) {
-            return programs.refusalOf(value);
+            var refusal = mayUseReserve || OwnEntry.isIn(value) ? Optional.<Problem>empty() : diskGuard.refusal();
+            if (refusal.isEmpty() && leadership.role() != RoleName.LEADER) {
+                refusal = diskGuard.exhaustion();
+            }
+            return refusal.isPresent() ? refusal : programs.refusalOf(value);
+        }
+
+        @Override
+        public Optional<Problem> refusalOfEntries(long bytes) {
+            return diskGuard.refusalOfEntries(bytes, true);
         }
 
         @Override
@@ -1523,6 +1571,48 @@ public final class Group<E> implements JoiningReplica<E> {
         @Override
         public Optional<Answer> transfer(String target) {
             return step(new Input.TransferLeadership<>(target));
+        }
+    }
+
+    private final class StoringReplica implements DiskGuard.Replica {
+        @Override
+        public Storage files() {
+            return files.get();
+        }
+
+        @Override
+        public Membership membership() {
+            return Group.this.membership().latest();
+        }
+
+        @Override
+        public Set<String> liveMembers() {
+            return Group.this.liveMembers();
+        }
+
+        @Override
+        public long snapshotBytes() {
+            return running().core.snapshot().sizeBytes();
+        }
+
+        @Override
+        public long logBytes() {
+            return running().core.appliedBytes();
+        }
+
+        @Override
+        public void report(String member, String reason) {
+            send(member, new RaftForwardFailed(name(), List.of(), reason, RaftProblem.DISK_FULL.id()));
+        }
+
+        @Override
+        public void requestSnapshot() {
+            compactLog(Long.MAX_VALUE);
+        }
+
+        @Override
+        public void wake() {
+            quiescence.wake();
         }
     }
 
@@ -1607,6 +1697,7 @@ public final class Group<E> implements JoiningReplica<E> {
                     || leadershipPolicy.isTransferring()
                     || !applyQueue.isEmpty()
                     || !logWriter.isAtRest()
+                    || diskGuard.needsTicks()
                     || (selfPersistence != null && !selfPersistence.isIdle())
                     || !parts.filter.problems().isEmpty();
         }

@@ -197,4 +197,9 @@ public final class GroupInternals {
     public MemberPrograms programs() {
         return group.programs();
     }
+
+    /** Returns what the group knows of the space on its members' disks. */
+    public DiskGuard disk() {
+        return group.diskGuard();
+    }
 }

@@ -5,6 +5,7 @@ import dev.gyre.core.Timer;
 import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.apply.Snapshotter;
 import dev.gyre.raft.bootstrap.MessageFilter;
+import dev.gyre.raft.core.Entry;
 import dev.gyre.raft.core.EntryArchive;
 import dev.gyre.raft.core.Snapshot;
 import dev.gyre.raft.core.Write;
@@ -46,6 +47,9 @@ final class LogWriter<V> implements Snapshotter.Store, MessageFilter.MetadataWri
 
         /** Reports that a file in use is damaged. A new snapshot would replace it. */
         void damaged();
+
+        /** Reports that a snapshot is being written. Its promise fails if the disk has no room. */
+        default void writing(Promise<Snapshot> snapshot) {}
     }
 
     private final String label;
@@ -71,6 +75,7 @@ final class LogWriter<V> implements Snapshotter.Store, MessageFilter.MetadataWri
     private long syncCountAtRest;
     private long syncNanosMax;
     private long snapshotCount;
+    private long unwrittenBytes;
 
     /** @param label the node and the group, for log lines */
     LogWriter(String label, EventLoop loop, Duration stallTimeout, Listener listener) {
@@ -92,9 +97,31 @@ final class LogWriter<V> implements Snapshotter.Store, MessageFilter.MetadataWri
 
     // ---- writing
 
-    void write(Write<V> write) {
+    /** Buffers a write, and returns about how many bytes it adds to the disk. */
+    long write(Write<V> write) {
         storage().write(write);
         markUnsynced();
+        long bytes = sizeOf(write.entries());
+        unwrittenBytes += bytes;
+        return write.chunk().isPresent() ? bytes + write.chunk().get().bytes().length : bytes;
+    }
+
+    static long sizeOf(List<? extends Entry<?>> entries) {
+        long bytes = 0;
+        for (var entry : entries) {
+            bytes += entry.countedBytes();
+        }
+        return bytes;
+    }
+
+    /** Returns the size of the entries that wait for the next fsync. */
+    long unwrittenBytes() {
+        return unwrittenBytes;
+    }
+
+    /** See {@link LogStorage#saveSpace}. */
+    void saveSpace(boolean isScarce) {
+        storage().saveSpace(isScarce);
     }
 
     @Override
@@ -125,6 +152,7 @@ final class LogWriter<V> implements Snapshotter.Store, MessageFilter.MetadataWri
         }
         hasUnsynced = false;
         isSyncing = true;
+        unwrittenBytes = 0;
         syncStartNanos = loop.nowNanos();
         var snapshots = unsyncedSnapshots;
         unsyncedSnapshots = List.of();
@@ -184,10 +212,15 @@ final class LogWriter<V> implements Snapshotter.Store, MessageFilter.MetadataWri
 
     @Override
     public Promise<Snapshot> save(Snapshot metadata, SnapshotWriter content) {
-        return storage().keep(metadata, content).map(snapshot -> {
+        return watched(storage().keep(metadata, content)).map(snapshot -> {
             addUnsynced(snapshot);
             return snapshot;
         });
+    }
+
+    private Promise<Snapshot> watched(Promise<Snapshot> snapshot) {
+        listener.writing(snapshot);
+        return snapshot;
     }
 
     /** Cuts the log with a marker, which is reported like a snapshot when it is durable. */
@@ -204,7 +237,7 @@ final class LogWriter<V> implements Snapshotter.Store, MessageFilter.MetadataWri
 
     /** Writes a snapshot that is only to be sent; see {@link LogStorage#keepCheckpoint}. */
     Promise<Snapshot> saveCheckpoint(Snapshot metadata, SnapshotWriter content) {
-        return storage().keepCheckpoint(metadata, content);
+        return watched(storage().keepCheckpoint(metadata, content));
     }
 
     Optional<EntryArchive<V>> archive() {

@@ -88,13 +88,13 @@ final class SelfPersistence {
     }
 
     /** Deletes the checkpoint if the core has dropped it, and requests one if the core needs it. */
-    void tendCheckpoint(RaftCore<?> core) {
+    void tendCheckpoint(RaftCore<?> core, boolean mayRequest) {
         if (offered.isPresent() && !core.snapshotsInUse().contains(offered.get())) {
             offered = Optional.empty();
             deleteOldSnapshots.run();
         }
         // After a restart, the entries that the state includes have to be skipped first.
-        if (stage == Stage.IDLE && core.needsCheckpoint() && applyQueue.appliedIndex() >= stored.index()) {
+        if (stage == Stage.IDLE && mayRequest && core.needsCheckpoint() && applyQueue.appliedIndex() >= stored.index()) {
             log.info("{}: a member needs entries that are gone; asking for a checkpoint", stored.label());
             stage = Stage.REQUESTED;
             applyQueue.addSignal(checkpointNeeded);
@@ -113,11 +113,13 @@ final class SelfPersistence {
             return Promise.of(new Outcome.Ok<>(index));
         }
         stage = Stage.WRITING;
-        return logWriter.saveCheckpoint(core.snapshotAt(index), writer).map(checkpoint -> {
+        return logWriter.saveCheckpoint(core.snapshotAt(index), writer).then(outcome -> {
             stage = Stage.IDLE;
-            offered = Optional.of(checkpoint);
-            onSaved.accept(checkpoint);
-            return index;
+            if (outcome instanceof Outcome.Ok<Snapshot>(var checkpoint)) {
+                offered = Optional.of(checkpoint);
+                onSaved.accept(checkpoint);
+            }
+            return Promise.of(new Outcome.Ok<>(index));
         });
     }
 }

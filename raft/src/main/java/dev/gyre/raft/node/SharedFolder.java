@@ -26,6 +26,8 @@ final class SharedFolder implements Storage {
     /** The sorted names. Only the groups change their files, and a folder of thousands of files takes long to list. */
     private @Nullable List<String> names;
 
+    private volatile @Nullable Storage disk;
+
     /**
      * @param files is not called until a group needs files, because a host may have no storage
      * @param isShared whether there are several groups; the sync of a single group starts immediately
@@ -114,7 +116,27 @@ final class SharedFolder implements Storage {
     }
 
     @Override
+    public long freeBytes() {
+        return disk().freeBytes();
+    }
+
+    @Override
+    public long totalBytes() {
+        return disk().totalBytes();
+    }
+
+    @Override
     public String describe(String name) {
         return files.get().describe(name);
+    }
+
+    /** Returns the storage without asking the node again, which background work must not do. */
+    private Storage disk() {
+        var known = disk;
+        if (known == null) {
+            known = files.get();
+            disk = known;
+        }
+        return known;
     }
 }

@@ -85,6 +85,11 @@ public final class ProposalRouter<E> {
         default Optional<Problem> refusalOf(byte[] value) {
             return Optional.empty();
         }
+
+        /** Returns why the leader's log cannot take entries of the given size, if that is so. */
+        default Optional<Problem> refusalOfEntries(long bytes) {
+            return Optional.empty();
+        }
     }
 
     private final RaftOptions<E> options;
@@ -288,6 +293,15 @@ public final class ProposalRouter<E> {
     private void append(ArrayDeque<Proposal<E>> proposals, Function<List<Proposal<E>>, Answer> append) {
         while (!proposals.isEmpty()) {
             var batch = takeBatch(proposals);
+            long bytes = 0;
+            for (var proposal : batch) {
+                bytes += Entry.OVERHEAD_BYTES + proposal.bytes().length;
+            }
+            var refusal = listener.refusalOfEntries(bytes);
+            if (refusal.isPresent()) {
+                refused(batch, refusal.get());
+                continue;
+            }
             switch (append.apply(batch)) {
                 case Answer.Accepted(long term, long first, long last) -> appended(batch, term, first);
                 case Answer.Overloaded(var reason) -> refused(batch, RaftProblem.GROUP_BUSY.problem(reason));

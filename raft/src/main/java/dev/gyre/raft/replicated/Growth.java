@@ -7,7 +7,7 @@ package dev.gyre.raft.replicated;
 public enum Growth {
     /** The request can make the state larger. It is refused while the state exceeds its quota. */
     POSSIBLE,
-    /** The request frees space or needs none, as a delete does. It is always accepted. */
+    /** The request frees space or needs none, as a delete does. It is accepted even then, and while the disks are full. */
     NONE,
     /**
      * The effect is not declared. While the state exceeds its quota, the node measures the effect of one request of

@@ -93,7 +93,7 @@ import java.util.stream.Stream;
  *   <li>{@link ErrorCode#TIMEOUT} if the outcome of a write is unknown. The node does not propose it again and does not
  *       recognize a retry, so a write that the client repeats may be applied twice. Make such writes idempotent, or
  *       embed a {@link RaftService} and use {@link dev.gyre.raft.session.Sessions}.
- *   <li>{@link ErrorCode#ABORT} if the state exceeds its {@linkplain ReplicaFlags quota}.
+ *   <li>{@link ErrorCode#ABORT} if the state exceeds its {@linkplain ReplicaFlags quota}, or the disks are full.
  *   <li>{@link ErrorCode#MALFORMED_REQUEST} if the write is larger than a log entry may be, by default 1 MiB.
  * </ul>
  *
@@ -338,7 +338,7 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
 
     private void write(Message<M> message, Network<M> network) {
         var request = message.payload();
-        if (quota.isExceeded()) {
+        if (quota.restrictsRequests()) {
             var admitted = engine.read(() -> {
                 quota.admit(request, state.machine().growthOf(request));
                 return new Command<>(message.request(), request);

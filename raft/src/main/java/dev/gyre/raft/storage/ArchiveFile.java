@@ -25,6 +25,7 @@ final class ArchiveFile<E> implements EntryArchive<E> {
 
     private TemporaryFiles.@Nullable TemporaryFile part;
     private long sizeBytes;
+    private boolean isRefusing;
 
     ArchiveFile(TemporaryFiles files, EntryCodec<E> codec) {
         this.files = files;
@@ -43,6 +44,9 @@ final class ArchiveFile<E> implements EntryArchive<E> {
 
     @Override
     public void add(Block<E> block) {
+        if (isRefusing) {
+            return;
+        }
         if (part == null) {
             part = files.create();
         }
@@ -74,6 +78,14 @@ final class ArchiveFile<E> implements EntryArchive<E> {
         if (part != null) {
             files.delete(part);
             forget();
+        }
+    }
+
+    /** Sets whether the archive stays empty, because the disk is nearly full. A member that lags then gets a snapshot. */
+    void refuse(boolean isScarce) {
+        isRefusing = isScarce;
+        if (isScarce) {
+            clear();
         }
     }
 

@@ -47,6 +47,16 @@ final class FailStopFolder implements Storage {
     }
 
     @Override
+    public long freeBytes() {
+        return files.freeBytes();
+    }
+
+    @Override
+    public long totalBytes() {
+        return files.totalBytes();
+    }
+
+    @Override
     public String describe(String name) {
         return files.describe(name);
     }

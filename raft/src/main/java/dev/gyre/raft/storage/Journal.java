@@ -4,6 +4,7 @@ import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
+import dev.gyre.core.StorageException;
 import dev.gyre.core.StorageFile;
 import dev.gyre.raft.storage.PendingWrites.Extent;
 import java.nio.ByteBuffer;
@@ -65,6 +66,8 @@ public final class Journal {
     private @Nullable Promise<Storage.Synced> waiting;
     private boolean isSyncing;
     private long retainedBytes;
+    private volatile long heldBytes;
+    private long shrinkAtBytes = -1;
     private boolean isWritingThrough;
     private boolean isEvicting;
 
@@ -163,6 +166,30 @@ public final class Journal {
             deferred.subMap(prefix, prefix + Character.MAX_VALUE).clear();
             return synced;
         });
+    }
+
+    /** Returns the size of the frames in the volumes, which bounds what has yet to be written back. Any thread may call this. */
+    long heldBytes() {
+        return heldBytes;
+    }
+
+    /** Writes all files back and deletes the volumes, unless they are small, because the disk is nearly full. */
+    void shrink() {
+        if (shrinkAtBytes < 0) {
+            shrinkAtBytes = Headroom.marginBytes(files.totalBytes()) / 4;
+        }
+        if (heldBytes > shrinkAtBytes && !isEvicting && nextEviction == null) {
+            var eviction = new Promise<Storage.Synced>();
+            nextEviction = eviction;
+            eviction.whenDone(outcome -> {
+                if (!(outcome instanceof Outcome.Ok)) {
+                    throw new StorageException(
+                            StorageException.Kind.FAILED,
+                            "writing the journal back failed: " + outcome + ". Check the disk, and restart the node");
+                }
+            });
+            startTurn.run();
+        }
     }
 
     private void startEviction(Promise<Storage.Synced> done) {
@@ -279,6 +306,7 @@ public final class Journal {
         var volume = volumes.current(sequence);
         long start = volume.sizeBytes();
         volume.append(frame.sealed(sequence, syncedSequence), sequence);
+        volumes.appended(volume.sizeBytes() - start);
         for (var change : changes) {
             change.file.add(new Extent(change.position, change.length, sequence, volume, start + change.offset));
             if (isWritingThrough && change.file.equals(deferred.get(change.file.name()))) {
@@ -321,6 +349,7 @@ public final class Journal {
         }
         flushFrame(); // a synchronous fsync has added pledges, and a checkpoint sees only what is in the volumes
         checkpointer.advance(retainedBytes);
+        heldBytes = volumes.heldBytes();
     }
 
     /** Completes an fsync. After a failure no other is started, and the failure stops the logs. */

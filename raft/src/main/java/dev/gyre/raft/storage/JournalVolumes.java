@@ -26,6 +26,7 @@ final class JournalVolumes {
     private final ArrayDeque<JournalVolume> full = new ArrayDeque<>();
 
     private long fullBytes;
+    private long heldBytes;
 
     JournalVolumes(Storage files, int volumeBytes) {
         this.files = files;
@@ -114,6 +115,7 @@ final class JournalVolumes {
     /** Deletes volumes that no file depends on, or keeps them as spares. */
     void release(List<JournalVolume> taken) {
         for (var volume : taken) {
+            heldBytes -= volume.sizeBytes();
             volume.file().close();
             if (spares.hasRoom()) {
                 spares.keep(volume.name(), volume.spareName());
@@ -121,5 +123,15 @@ final class JournalVolumes {
                 files.delete(volume.name());
             }
         }
+    }
+
+    /** Counts the bytes of a frame. */
+    void appended(long bytes) {
+        heldBytes += bytes;
+    }
+
+    /** Returns the size of the frames in all volumes that have not been released. */
+    long heldBytes() {
+        return heldBytes;
     }
 }

@@ -23,6 +23,13 @@ record JournaledStorage(Journal journal, Storage all, String prefix, FileActivit
         return files instanceof JournaledStorage(var journal, var all, var prefix, var activity) && journal.isEnabled();
     }
 
+    /** Makes the journal of a log, if it has one, free its volumes once they are worth that. */
+    static void shrinkJournal(Storage files) {
+        if (files instanceof JournaledStorage(var journal, var all, var prefix, var activity)) {
+            journal.shrink();
+        }
+    }
+
     /** Returns whether a file exists only in the journal, so that deleting it is cheap whatever its size. */
     static boolean isInJournalOnly(Storage files, String name) {
         return files instanceof JournaledStorage(var journal, var all, var prefix, var activity)
@@ -83,6 +90,17 @@ record JournaledStorage(Journal journal, Storage all, String prefix, FileActivit
             all.delete(prefix + name);
         }
         journal.forget(prefix + name);
+    }
+
+    /** Excludes the space that the files will take when the journal writes them back. */
+    @Override
+    public long freeBytes() {
+        return Math.max(0, all.freeBytes() - journal.heldBytes());
+    }
+
+    @Override
+    public long totalBytes() {
+        return all.totalBytes();
     }
 
     @Override

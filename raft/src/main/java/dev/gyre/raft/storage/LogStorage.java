@@ -92,6 +92,9 @@ public interface LogStorage<E> {
     /** Signals that the group is idle, so that the log can do deferred work, such as syncing its pledge file. */
     default void rest() {}
 
+    /** Sets whether the disk is nearly full. The log then keeps no spare files, and starts a segment with each snapshot. */
+    default void saveSpace(boolean isScarce) {}
+
     /**
      * Buffers a write, which is durable with the next {@link #sync}. The chunks of a snapshot count only once it is
      * installed, and are discarded if the node restarts before that.
@@ -115,7 +118,8 @@ public interface LogStorage<E> {
      *
      * @param described the description of the snapshot, without its size and checksum
      * @return a promise of the complete description. The snapshot is durable with the next {@link #sync} after that.
-     *     The promise never fails: an exception of the writer is thrown on the node's thread instead
+     *     The promise fails only if the disk has no room, which leaves the log as it was. An exception of the writer is
+     *     thrown on the node's thread instead
      */
     default Promise<Snapshot> keep(Snapshot described, SnapshotWriter content) {
         var bytes = EncodedSnapshot.of(described, content);
@@ -137,7 +141,7 @@ public interface LogStorage<E> {
      * does not become the latest snapshot, and lasts until {@link #deleteSnapshotsBut} omits it or the node restarts.
      *
      * @param described the description of the snapshot, without its size and checksum
-     * @return a promise of the complete description, which never fails
+     * @return a promise of the complete description, which fails only if the disk has no room
      */
     default Promise<Snapshot> keepCheckpoint(Snapshot described, SnapshotWriter content) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot store checkpoints");

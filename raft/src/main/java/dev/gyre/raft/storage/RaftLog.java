@@ -187,6 +187,14 @@ public final class RaftLog<E> implements LogStorage<E> {
     }
 
     @Override
+    public void saveSpace(boolean isScarce) {
+        if (!isUnusable && !isClosing) {
+            segments.saveSpace(isScarce, snapshots.temporaryFiles());
+            archive.refuse(isScarce);
+        }
+    }
+
+    @Override
     public void rest() {
         if (!isPledgeSynced && !isBusy && !isUnusable && !isClosing) {
             isPledgeSynced = true;

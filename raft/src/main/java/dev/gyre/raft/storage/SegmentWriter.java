@@ -27,6 +27,9 @@ final class SegmentWriter {
     private static final int ZEROS_BYTES = 16 << 10;
 
     private static final byte[] ZEROS = new byte[ZEROS_BYTES];
+    /** Zeros may take this part of the free space at a time. */
+    private static final int PREALLOCATION_DIVISOR = 64;
+
     private static final String SPARE_PREFIX = "spare-";
 
     /**
@@ -47,6 +50,9 @@ final class SegmentWriter {
     private boolean isReused;
 
     private long sequence;
+
+    /** True while the disk is nearly full. Space then matters more than the speed of an fsync. */
+    private boolean savesSpace;
 
     SegmentWriter(Storage storage, RaftLogSettings settings, LogRecovery<?> found) {
         this.storage = storage;
@@ -88,7 +94,7 @@ final class SegmentWriter {
      * @return the fsyncs that make the batch durable
      */
     List<Promise<Storage.Synced>> write(BatchBytes batch, LogState before, boolean hasSnapshot) {
-        if (position >= settings.segmentBytes() || ((isReused || hasSnapshot) && JournaledStorage.isShared(storage))) {
+        if (position >= settings.segmentBytes() || (hasSnapshot && savesSpace) || ((isReused || hasSnapshot) && JournaledStorage.isShared(storage))) {
             file().truncate(position);
             file().close();
             begin(before.lastIndex());
@@ -99,7 +105,7 @@ final class SegmentWriter {
         long end = position + bytes.remaining() - (isReused ? Frame.HEADER_BYTES : 0);
         boolean hasGrown = end > file().size();
         file().write(position, bytes);
-        if (hasGrown && !JournaledStorage.isShared(storage)) { // a journaled file gains nothing from it
+        if (hasGrown && !savesSpace &&  !JournaledStorage.isShared(storage)) { // a journaled file gains nothing from it
             preallocate(end);
         }
         position = end;
@@ -126,6 +132,7 @@ final class SegmentWriter {
         long wanted = Math.min(
                 settings.segmentBytes(),
                 end + Math.max(most, Math.min(MIN_PREALLOCATED_BYTES, settings.preallocatedBytes())));
+        wanted = Math.min(wanted, end + storage.freeBytes() / PREALLOCATION_DIVISOR);
         for (long at = end; at < wanted; at = file().size()) {
             file().write(at, ByteBuffer.wrap(ZEROS, 0, (int) Math.min(ZEROS_BYTES, wanted - at)));
         }
@@ -151,7 +158,7 @@ final class SegmentWriter {
             var name = segments.removeFirst().name();
             if (JournaledStorage.isInJournalOnly(storage, name)) {
                 storage.delete(name);
-            } else if (settings.preallocatedBytes() > 0 && spares.hasRoom() && !JournaledStorage.isShared(storage)) {
+            } else if (!savesSpace && settings.preallocatedBytes() > 0 && spares.hasRoom() && !JournaledStorage.isShared(storage)) {
                 spares.keep(name, SPARE_PREFIX + name);
             } else {
                 aside.add(temporaryFiles.renameForDeletion(name));
@@ -165,6 +172,15 @@ final class SegmentWriter {
             spares.ready(kept);
             aside.forEach(temporaryFiles::delete);
         });
+    }
+
+    /** See {@link LogStorage#saveSpace}. */
+    void saveSpace(boolean isScarce, TemporaryFiles temporaryFiles) {
+        savesSpace = isScarce;
+        if (isScarce) {
+            spares.takeReady().forEach(name -> temporaryFiles.delete(temporaryFiles.renameForDeletion(name)));
+            JournaledStorage.shrinkJournal(storage);
+        }
     }
 
     /** Returns all segments in order. The last one is the active one. */

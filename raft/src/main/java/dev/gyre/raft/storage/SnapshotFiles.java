@@ -1,8 +1,11 @@
 package dev.gyre.raft.storage;
 
+import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.RpcError;
 import dev.gyre.core.Storage;
+import dev.gyre.core.StorageException;
 import dev.gyre.core.StorageFile;
 import dev.gyre.raft.core.Snapshot;
 import dev.gyre.raft.storage.SnapshotOutput.Content;
@@ -96,14 +99,41 @@ final class SnapshotFiles {
         });
     }
 
+    /** The promise fails if the disk has no room. */
     private Promise<Completed> writeInBackground(Snapshot described, SnapshotWriter writer) {
-        var part = temporaryFiles.create();
-        return BackgroundFileWork.on(part.file(), "writing the snapshot " + described.last(), file -> {
-                    var out = new SnapshotOutput(file);
-                    writer.write(out);
-                    return out.finish();
+        TemporaryFiles.TemporaryFile part;
+        try {
+            part = temporaryFiles.create();
+        } catch (StorageException e) {
+            if (e.kind() != StorageException.Kind.FULL) {
+                throw e;
+            }
+            return Promise.of(noRoomFor(described));
+        }
+        var headroom = Headroom.of(storage);
+        var completed = new Promise<Completed>();
+        BackgroundFileWork.on(part.file(), "writing the snapshot " + described.last(), file -> {
+                    var content = new SnapshotOutput(file, headroom).writeAll(writer);
+                    if (content.isEmpty()) {
+                        file.truncate(0);
+                    }
+                    return content;
                 })
-                .map(content -> new Completed(part, described.withContent(content.sizeBytes(), content.crc32c())));
+                .whenOk(content -> {
+                    if (content.isEmpty()) {
+                        temporaryFiles.delete(part);
+                        completed.complete(noRoomFor(described));
+                    } else {
+                        var snapshot = described.withContent(content.get().sizeBytes(), content.get().crc32c());
+                        completed.complete(new Outcome.Ok<>(new Completed(part, snapshot)));
+                    }
+                });
+        return completed;
+    }
+
+    private Outcome<Completed> noRoomFor(Snapshot snapshot) {
+        var name = storage.describe(PREFIX + snapshot.last().index());
+        return Outcome.of(new RpcError(ErrorCode.ABORT, "the disk has no room for " + name));
     }
 
     /** Writes a snapshot that this node has taken, on the calling thread. */

@@ -1,9 +1,12 @@
 package dev.gyre.raft.storage;
 
+import dev.gyre.core.StorageException;
 import dev.gyre.core.StorageFile;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /** A buffered output stream into an empty file, which computes the size and checksum of the content. */
@@ -15,8 +18,11 @@ final class SnapshotOutput extends OutputStream {
     private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
     private final CRC32C crc = new CRC32C();
     private long size;
+    private final Headroom headroom;
+    private boolean isFull;
 
-    SnapshotOutput(StorageFile file) {
+    SnapshotOutput(StorageFile file, Headroom headroom) {
+        this.headroom = headroom;
         this.file = file;
     }
 
@@ -44,14 +50,36 @@ final class SnapshotOutput extends OutputStream {
     }
 
     private void drain() {
+        if (isFull || !headroom.take(buffer.position())) {
+            isFull = true;
+            throw new StorageException(StorageException.Kind.FULL, "the disk has no room for " + file.name());
+        }
         crc.update(buffer.flip());
-        file.write(size, buffer.rewind());
+        try {
+            file.write(size, buffer.rewind());
+        } catch (StorageException e) {
+            isFull = e.kind() == StorageException.Kind.FULL;
+            throw e;
+        }
         size += buffer.limit();
         buffer.clear();
     }
 
+    /** Writes the whole content, and returns nothing if the disk has no room for it. */
+    Optional<Content> writeAll(SnapshotWriter writer) throws IOException {
+        try {
+            writer.write(this);
+            return Optional.of(finish());
+        } catch (IOException | RuntimeException e) {
+            if (isFull) { // the writer may have wrapped the exception
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
     /** Flushes the buffer, and returns the size and checksum of everything that was written. */
-    Content finish() {
+    private Content finish() {
         drain();
         return new Content(size, (int) crc.getValue());
     }

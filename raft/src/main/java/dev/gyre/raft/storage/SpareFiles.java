@@ -63,4 +63,12 @@ final class SpareFiles {
         kept--;
         return true;
     }
+
+    /** Returns the available spares, which the caller has to delete. */
+    List<String> takeReady() {
+        var names = List.copyOf(ready);
+        ready.clear();
+        kept -= names.size();
+        return names;
+    }
 }

@@ -229,6 +229,8 @@ public sealed interface RaftWire {
 
     /**
      * Reports forwarded proposals that were not appended or are lost. It never names one that may still be committed.
+     * Without tickets and with the code {@code disk-full}, it reports that the sender's disk is full, or with an empty reason that
+     * it no longer is.
      *
      * @param tickets the tickets that the origin gave to the proposals
      * @param problem the code of the reason

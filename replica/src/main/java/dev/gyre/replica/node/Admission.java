@@ -173,7 +173,7 @@ final class Admission<C> {
     }
 
     private Promise<Wire> withinQuota(Batch<C> batch, Leader leader) {
-        if (!quota.isExceeded()) {
+        if (!quota.restrictsRequests()) {
             return leader.submit(batch);
         }
         var checked = engine.read(() -> {
