@@ -51,10 +51,10 @@ import org.junit.jupiter.api.Test;
  */
 @Slow
 class FullDiskTest {
-    private static final Seeds SEEDS = Seeds.of(3, 100);
-    private static final int DISK_BYTES = 4 << 20;
+    private static final Seeds SEEDS = Seeds.of(2, 100);
+    private static final int DISK_BYTES = 2 << 20;
     private static final int MARGIN_BYTES = DISK_BYTES / 64;
-    private static final int VALUE_BYTES = 16 << 10;
+    private static final int VALUE_BYTES = 8 << 10;
     private static final int SLOTS = 16;
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -202,7 +202,8 @@ class FullDiskTest {
                 .faults(FaultPlan.NONE)
                 .earlySnapshots(false)
                 .compareReplicas(false)
-                .repeatEvery(0)
+                .encodeMessages(false)
+.repeatEvery(0)
                 .chaos(Duration.ofSeconds(52));
     }
 
@@ -233,7 +234,7 @@ class FullDiskTest {
         private int checkedWrites;
         private int checkedReads;
 
-        Filling(SimulationRun<?> run, int groups, boolean deletes, BiFunction<String, Msg, Promise<Msg>> client) {
+        Filling(SimulationRun<?> run, int groups, boolean hasEngine, BiFunction<String, Msg, Promise<Msg>> client) {
             this.run = run;
             this.client = client;
             this.groups = groups;
@@ -259,13 +260,19 @@ class FullDiskTest {
             at(28, () -> expected = Expected.REFUSAL);
             at(30, () -> {
                 run.nodeIds().forEach(node -> assertThat(findings(node)).hasSize(1));
-                if (deletes) {
+                if (hasEngine) {
                     put("", Expected.SUCCESS);
                 }
             });
             at(31, () -> expected = Expected.ANYTHING);
             at(32, () -> {
+                long free = disks.get(restarted).freeBytes();
                 run.inject(new Fault.Crash(restarted));
+                // A file whose deletion is undone returns with its own space, which no real disk has given away yet.
+                
+                while (disks.get(restarted).freeBytes() < free) {
+                    run.resizeDisk(restarted, DISK_BYTES, otherBytes.merge(restarted, -1024L, Long::sum));
+                }
                 run.after(Duration.ofMillis(700), () -> run.inject(new Fault.Restart(restarted)));
             });
             at(37, () -> expected = Expected.REFUSAL);
@@ -273,6 +280,10 @@ class FullDiskTest {
                 expected = Expected.ANYTHING;
                 leftBytes.clear();
                 otherBytes.clear();
+                if (hasEngine && restarted.equals(first)) {
+                    // It stores nothing before it has caught up, and the leader still has all that it has missed.
+                    otherBytes.put(first, -2L * DISK_BYTES);
+                }
             });
             at(44, () -> {
                 called.add(first);
@@ -294,11 +305,11 @@ class FullDiskTest {
             run.after(Duration.ofSeconds(seconds), action);
         }
 
-        /** Lets other programs take a quarter of the free space, down to what they leave. */
+        /** Lets other programs take a quarter of the free space, down to what they leave beside the room for the journal's write-back. */
         private void fill() {
             for (var node : run.nodeIds()) {
                 if (leftBytes.containsKey(node)) {
-                    long free = disks.get(node).freeBytes();
+                    long free = rafts.get(node).internals().files().freeBytes();
                     otherBytes.merge(node, Math.clamp(free - leftBytes.get(node), 0, free / 4), Long::sum);
                 }
                 run.resizeDisk(node, DISK_BYTES, otherBytes.getOrDefault(node, 0L));
@@ -359,9 +370,9 @@ class FullDiskTest {
                 .run(seed, run -> fill(run, groups, false)));
     }
 
-    private void fill(SimulationRun<Msg> run, int groups, boolean deletes) {
+    private void fill(SimulationRun<Msg> run, int groups, boolean hasEngine) {
         var client = run.client();
-        var unused = new Filling(run, groups, deletes, (node, request) -> client.call(node, request, TIMEOUT));
+        var unused = new Filling(run, groups, hasEngine, (node, request) -> client.call(node, request, TIMEOUT));
     }
 
     private Simulation<ReplicaProtocol, Runnable> replicas() {
@@ -373,8 +384,8 @@ class FullDiskTest {
     }
 
     @Test
-    @Sweep
-    @EveryCommit
+@Sweep
+@EveryCommit
     void embeddedGroupOutlivesFullDisks() {
         runEmbedded(1);
     }

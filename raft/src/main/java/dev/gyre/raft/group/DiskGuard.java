@@ -6,12 +6,15 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
 import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftProblem;
+import dev.gyre.raft.core.Entry;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.Snapshot;
 import dev.gyre.raft.shared.DiskBudget;
 import dev.gyre.raft.shared.EventLoop;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,11 +22,11 @@ import org.slf4j.Logger;
 
 /**
  * Keeps one group from filling the disks of its members. Nothing here affects safety: it only refuses proposals before they are
- * appended, and drops messages that the leader sends again.
+ * appended, and drops entries and chunks that the leader sends again.
  *
  * <p>A member whose {@link DiskBudget} is full reports that to the others. Each member refuses writes while the live voters that
- * have room are no majority, so one full disk does not stop a group. Such a member stays out of the leadership, and follows for as
- * long as it can.
+ * have room are no majority, so one full disk does not stop a group. Such a member stays out of the leadership, and accepts no
+ * entries that the others can commit without it. They would take the room for the snapshot by which it can recover.
  *
  * <p>Entries that keep the group alive or free space still pass. They end at a floor too, which is lower for followers, so that
  * these can store what the leader has accepted. Below it, each term has a few bytes for the entries with which a leader begins.
@@ -45,6 +48,9 @@ public final class DiskGuard {
 
     /** A few deletions may shrink the state, so a full disk gets a snapshot after this time however short the log is. */
     private static final long RETRY_NANOS = Duration.ofSeconds(5).toNanos();
+
+    /** A follower waits this long for its service to begin a snapshot. */
+    private static final long ANSWER_NANOS = Duration.ofSeconds(2).toNanos();
 
     /** The bytes that a leader may append in a term below its floor. */
     private static final long TERM_BYTES = 4 << 10;
@@ -86,10 +92,16 @@ public final class DiskGuard {
     private long reportedNanos;
     private long termBytes;
 
+    
+
     private int writing;
     private long settledNanos;
     private long nextSnapshotNanos;
     private long attemptBytes;
+
+    /** The time of the first request for a snapshot that the service has not answered. */
+    private OptionalLong requestedNanos = OptionalLong.empty();
+
     private Optional<Problem> snapshotFailure = Optional.empty();
     private long failedSnapshots;
 
@@ -179,27 +191,52 @@ public final class DiskGuard {
         termBytes = 0;
     }
 
-    /** Returns why the log cannot take entries of the given size at all, if that is so. */
-    Optional<Problem> refusalOfEntries(long bytes, boolean leads) {
-        if (!isDurable) {
-            return Optional.empty();
-        }
+    /** Returns why the leader's log cannot take entries of the given size at all, if that is so. */
+    Optional<Problem> refusalOfEntries(long bytes) {
         budget.refresh(loop.nowNanos());
-        long floorBytes = leads ? budget.marginBytes() : budget.marginBytes() / 2;
+        return !isDurable || fits(bytes, budget.marginBytes(), TERM_BYTES)
+                ? Optional.empty()
+                : Optional.of(budget.lackOf(budget.marginBytes() + bytes, "its log"));
+    }
+
+    /** Returns how many entries of an append a follower can store. The leader sends the others again. */
+    int acceptedOf(List<? extends Entry<?>> entries) {
+        budget.refresh(loop.nowNanos());
+        if (!isDurable) {
+            return entries.size();
+        }
+        // A member that catches up must not pass its reserve in one step.
+        long maxBytes = Math.max(budget.marginBytes() / 4, (budget.freeBytes() - budget.reserveBytes()) / 4);
+        long bytes = entries.getFirst().countedBytes();
+        int count = 1;
+        while (count < entries.size() && bytes + entries.get(count).countedBytes() <= maxBytes) {
+            bytes += entries.get(count++).countedBytes();
+        }
+        return !(isFull() && keepsReserveFrom(bytes)) && fits(bytes, budget.marginBytes() / 2, 2 * TERM_BYTES) ? count : 0;
+    }
+
+    private boolean keepsReserveFrom(long bytes) {
+        // A service may have to catch up before it can provide a snapshot, as one does that compares its replay with the others.
+        boolean isUnanswered = requestedNanos.isPresent() && loop.nowNanos() - requestedNanos.getAsLong() > ANSWER_NANOS;
+        if (hasMajorityWithRoom()) {
+            return !isUnanswered || budget.freeBytes() - bytes < replica.snapshotBytes() + 3 * budget.marginBytes();
+        }
+        return !isUnanswered && bytes > TERM_BYTES && isLogWorthwhile() && (snapshotFailure.isEmpty() || hasGainedSpace());
+    }
+
+    private boolean fits(long bytes, long floorBytes, long maxTermBytes) {
         long leftBytes = budget.freeBytes() - bytes;
         if (leftBytes >= floorBytes) {
-            return Optional.empty();
+            return true;
         }
-        if (termBytes + bytes <= (leads ? TERM_BYTES : 2 * TERM_BYTES) && leftBytes >= floorBytes / 8) {
-            termBytes += bytes;
-            return Optional.empty();
-        }
-        return Optional.of(budget.lackOf(floorBytes + bytes, "its log"));
+        boolean isAllowed = termBytes + bytes <= maxTermBytes && leftBytes >= floorBytes / 8;
+        termBytes += isAllowed ? bytes : 0;
+        return isAllowed;
     }
 
     /** Returns why a follower cannot apply, and so not answer, its own proposals, if that is so. */
     Optional<Problem> exhaustion() {
-        return isFull() && budget.freeBytes() < budget.marginBytes() ? budget.shortage() : Optional.empty();
+        return isFull() && (budget.freeBytes() < budget.marginBytes() || hasMajorityWithRoom()) ? budget.shortage() : Optional.empty();
     }
 
     /** Returns whether the disk has room for the rest of a snapshot that the leader is sending. */
@@ -234,6 +271,7 @@ public final class DiskGuard {
         long startNanos = loop.nowNanos();
         long freeBytes = budget.freeBytes();
         writing++;
+        requestedNanos = OptionalLong.empty();
         budget.countSnapshot(1);
         snapshot.whenDone(outcome -> {
             writing--;
@@ -275,10 +313,15 @@ public final class DiskGuard {
         if (logBytes == 0 || restNanos < 0) {
             return false;
         }
-        if (snapshotFailure.isPresent() && budget.freeBytes() - attemptBytes > budget.marginBytes()) {
+        if (snapshotFailure.isPresent() && hasGainedSpace()) {
             return true;
         }
         return (isFull() && restNanos >= RETRY_NANOS) || (snapshotFailure.isEmpty() && isLogWorthwhile());
+    }
+
+    /** Returns whether there is more space than at the start of the snapshot that has failed. */
+    private boolean hasGainedSpace() {
+        return budget.freeBytes() - attemptBytes > budget.marginBytes();
     }
 
     private boolean isLogWorthwhile() {
@@ -299,12 +342,16 @@ public final class DiskGuard {
             return;
         }
         var unused = anyShortage();
-        logWriter.saveSpace(budget.isTight());
+        if (!budget.isTight()) {
+            requestedNanos = OptionalLong.empty(); // a service that persists itself answers without a file
+        }
+        logWriter.saveSpace(budget.isTight(), budget.freeBytes());
         if (isFull() != hasReported || (hasReported && nowNanos - reportedNanos >= REPORT_NANOS)) {
             report(nowNanos);
         }
         if (wantsSnapshot(nowNanos) && budget.takeTurn(nowNanos)) {
             nextSnapshotNanos = nowNanos + 2 * SETTLE_NANOS;
+            requestedNanos = OptionalLong.of(requestedNanos.orElse(nowNanos));
             replica.requestSnapshot();
         }
     }
@@ -331,11 +378,21 @@ public final class DiskGuard {
             return replica.files();
         }
 
-        /** The state is taken to have grown by the size of the entries. A snapshot that is under way is using the reserve. */
+        /** The state is taken to have grown by the size of the entries. */
         @Override
-        public long snapshotBytes(long nowNanos) {
-            boolean isUnderWay = writing > 0 || nowNanos - settledNanos < 0;
-            return isUnderWay && !isFull() ? 0 : replica.snapshotBytes() + replica.logBytes();
+        public long snapshotBytes() {
+            
+            return replica.snapshotBytes() + replica.logBytes() ;
+        }
+
+        @Override
+        public boolean usesReserve(long nowNanos) {
+            return writing > 0 || nowNanos - settledNanos < 0;
+        }
+
+        @Override
+        public long logBytes() {
+            return replica.logBytes();
         }
 
         @Override

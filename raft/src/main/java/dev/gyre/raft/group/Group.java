@@ -1057,10 +1057,15 @@ public final class Group<E> implements JoiningReplica<E> {
             throw malformed(src, e);
         }
         readiness.leaderCommitted(append.commit());
-        if (decoded instanceof Message.AppendEntries<Proposal<E>> message
-                && !message.entries().isEmpty()
-                && diskGuard.refusalOfEntries(LogWriter.sizeOf(message.entries()), false).isPresent()) {
-            return; // the leader sends it again
+        if (decoded instanceof Message.AppendEntries<Proposal<E>> whole && !whole.entries().isEmpty()) {
+            int count = diskGuard.acceptedOf(whole.entries());
+            if (count == 0) {
+                return;
+            }
+            if (count < whole.entries().size()) {
+                decoded = new Message.AppendEntries<>(
+                        whole.from(), whole.to(), whole.term(), whole.previous(), whole.commitIndex(), whole.entries().subList(0, count));
+            }
         }
         step(new Input.Received<>(decoded));
     }
@@ -1520,7 +1525,7 @@ public final class Group<E> implements JoiningReplica<E> {
 
         @Override
         public Optional<Problem> refusalOfEntries(long bytes) {
-            return diskGuard.refusalOfEntries(bytes, true);
+            return diskGuard.refusalOfEntries(bytes);
         }
 
         @Override

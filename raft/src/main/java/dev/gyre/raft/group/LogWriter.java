@@ -5,7 +5,6 @@ import dev.gyre.core.Timer;
 import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.apply.Snapshotter;
 import dev.gyre.raft.bootstrap.MessageFilter;
-import dev.gyre.raft.core.Entry;
 import dev.gyre.raft.core.EntryArchive;
 import dev.gyre.raft.core.Snapshot;
 import dev.gyre.raft.core.Write;
@@ -101,18 +100,15 @@ final class LogWriter<V> implements Snapshotter.Store, MessageFilter.MetadataWri
     long write(Write<V> write) {
         storage().write(write);
         markUnsynced();
-        long bytes = sizeOf(write.entries());
+        long bytes = 0;
+        for (var entry : write.entries()) {
+            bytes += entry.countedBytes();
+        }
         unwrittenBytes += bytes;
         return write.chunk().isPresent() ? bytes + write.chunk().get().bytes().length : bytes;
     }
 
-    static long sizeOf(List<? extends Entry<?>> entries) {
-        long bytes = 0;
-        for (var entry : entries) {
-            bytes += entry.countedBytes();
-        }
-        return bytes;
-    }
+    
 
     /** Returns the size of the entries that wait for the next fsync. */
     long unwrittenBytes() {
@@ -120,8 +116,8 @@ final class LogWriter<V> implements Snapshotter.Store, MessageFilter.MetadataWri
     }
 
     /** See {@link LogStorage#saveSpace}. */
-    void saveSpace(boolean isScarce) {
-        storage().saveSpace(isScarce);
+    void saveSpace(boolean isScarce, long freeBytes) {
+        storage().saveSpace(isScarce, freeBytes);
     }
 
     @Override

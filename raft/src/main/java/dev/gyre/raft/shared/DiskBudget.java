@@ -14,8 +14,8 @@ import java.util.function.Supplier;
  * The free space on the disk that the durable groups of a node share.
  *
  * <p>Only a snapshot frees the space of a log, and it needs space itself first. So the node keeps a <em>reserve</em>: room for
- * the largest next snapshot of its groups, and a few {@linkplain Headroom#marginBytes margins} for the logs. Shortly above the
- * reserve the disk is <em>tight</em>, and the groups compact their logs early. Below it the disk is <em>full</em>, and writes are
+ * the largest next snapshot of its groups, and a few {@linkplain Headroom#marginBytes margins} for the logs. When the logs
+ * outgrow the space beyond the reserve, the disk is <em>tight</em>, and the groups compact them early. Below the reserve the disk is <em>full</em>, and writes are
  * refused unless the other members can commit them.
  *
  * <p>The disk is asked ten times a second at most, and whenever the logs have grown by a part of the margin.
@@ -33,7 +33,13 @@ public final class DiskBudget {
         Storage files();
 
         /** Returns the space to reserve for the group's next snapshot. */
-        long snapshotBytes(long nowNanos);
+        long snapshotBytes();
+
+        /** Returns whether a snapshot of the group is already using that space. */
+        boolean usesReserve(long nowNanos);
+
+        /** Returns the size of the log that a snapshot would free. */
+        long logBytes();
 
         /** Returns the bytes that the log has accepted, and has yet to write. */
         long unwrittenBytes();
@@ -43,6 +49,7 @@ public final class DiskBudget {
     }
 
     private final String node;
+    private final GroupCensus census;
     private final Supplier<Storage> storage;
     private final LinkedHashSet<User> users = new LinkedHashSet<>();
 
@@ -58,7 +65,8 @@ public final class DiskBudget {
     private long nextTurnNanos;
 
     /** @param storage is not called until a durable group has started, because a host may have no storage */
-    public DiskBudget(String node, Supplier<Storage> storage, long nowNanos) {
+    public DiskBudget(String node, Supplier<Storage> storage, GroupCensus census, long nowNanos) {
+        this.census = census;
         this.node = node;
         this.storage = storage;
         sampledNanos = nowNanos - SAMPLE_NANOS;
@@ -76,7 +84,12 @@ public final class DiskBudget {
     /** Counts bytes that a log has accepted. */
     public void spend(long bytes) {
         spentBytes += bytes;
-        sampledBytes -= bytes;
+        sampledBytes -= costOf(bytes);
+    }
+
+    /** The journal of many groups holds a second copy. */
+    private long costOf(long bytes) {
+        return census.hasManyGroups() ? 2 * bytes : bytes;
     }
 
     /** Asks the disk, if that is due. */
@@ -91,17 +104,23 @@ public final class DiskBudget {
         sampledBytes = files.freeBytes();
         marginBytes = Headroom.marginBytes(files.totalBytes());
         long largestBytes = 0;
-        for (var user : users) {
-            sampledBytes -= user.unwrittenBytes();
-            largestBytes = Math.max(largestBytes, user.snapshotBytes(nowNanos));
-        }
-        // A snapshot leaves two margins, so one that fails does not by itself cause refusals.
+        long reservedBytes = 0;
+        long logBytes = 0;
         boolean wasFull = isFull();
+        for (var user : users) {
+            sampledBytes -= costOf(user.unwrittenBytes());
+            long bytes = user.snapshotBytes();
+            largestBytes = Math.max(largestBytes, bytes);
+            reservedBytes = wasFull || !user.usesReserve(nowNanos) ? Math.max(reservedBytes, bytes) : reservedBytes;
+            logBytes += user.logBytes();
+        }
+        // The logs get two and a half margins. A snapshot that fails leaves two, which must not cause refusals, and a full
+        // disk needs three, so that the condition does not flap.
         int halves = wasFull ? 6 : snapshots > 0 ? 3 : 5;
-        reserveBytes = largestBytes + halves * marginBytes / 2;
+        reserveBytes = reservedBytes + halves * marginBytes / 2;
         shortage = sampledBytes < reserveBytes ? Optional.of(lackOf(reserveBytes, "its log and its next snapshot")) : Optional.empty();
         boolean wasTight = isTight;
-        isTight = sampledBytes < largestBytes + 5 * marginBytes;
+        isTight = sampledBytes < largestBytes + logBytes + 5 * marginBytes;
         if ((isTight && !wasTight) || (isFull() && !wasFull)) {
             List.copyOf(users).forEach(User::wake);
         }

@@ -55,7 +55,7 @@ public record SharedResources(
                 new DelayedTasks(loop),
                 new LogMemoryBudget(node.memoryBytes()),
                 new StateBudget(node.memoryBytes()),
-                new DiskBudget(loop.nodeId(), node::storage, node.nowNanos()),
+                new DiskBudget(loop.nodeId(), node::storage, census, node.nowNanos()),
                 new FirstElectionScheduler(census),
                 new FoundingTerm(),
                 node.nowNanos(),

@@ -173,12 +173,18 @@ public final class Journal {
         return heldBytes;
     }
 
-    /** Writes all files back and deletes the volumes, unless they are small, because the disk is nearly full. */
-    void shrink() {
+    /**
+     * Writes all files back and deletes the volumes if these exceed a quarter of the free space, unless they are small. Writing
+     * back needs space too, so it must not wait until others have taken that.
+     */
+    void shrink(long freeBytes) {
+        if (heldBytes <= freeBytes / 4 || isEvicting || nextEviction != null) {
+            return;
+        }
         if (shrinkAtBytes < 0) {
             shrinkAtBytes = Headroom.marginBytes(files.totalBytes()) / 4;
         }
-        if (heldBytes > shrinkAtBytes && !isEvicting && nextEviction == null) {
+        if (heldBytes > shrinkAtBytes) {
             var eviction = new Promise<Storage.Synced>();
             nextEviction = eviction;
             eviction.whenDone(outcome -> {

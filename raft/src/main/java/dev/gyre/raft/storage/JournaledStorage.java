@@ -23,10 +23,10 @@ record JournaledStorage(Journal journal, Storage all, String prefix, FileActivit
         return files instanceof JournaledStorage(var journal, var all, var prefix, var activity) && journal.isEnabled();
     }
 
-    /** Makes the journal of a log, if it has one, free its volumes once they are worth that. */
-    static void shrinkJournal(Storage files) {
+    /** Calls {@link Journal#shrink} if the log has a journal. */
+    static void shrinkJournal(Storage files, long freeBytes) {
         if (files instanceof JournaledStorage(var journal, var all, var prefix, var activity)) {
-            journal.shrink();
+            journal.shrink(freeBytes);
         }
     }
 

@@ -92,8 +92,12 @@ public interface LogStorage<E> {
     /** Signals that the group is idle, so that the log can do deferred work, such as syncing its pledge file. */
     default void rest() {}
 
-    /** Sets whether the disk is nearly full. The log then keeps no spare files, and starts a segment with each snapshot. */
-    default void saveSpace(boolean isScarce) {}
+    /**
+     * Sets whether the disk is nearly full. The log then keeps no spare files, and starts a segment with each snapshot.
+     *
+     * @param freeBytes the free space, which limits the size of the journal
+     */
+    default void saveSpace(boolean isScarce, long freeBytes) {}
 
     /**
      * Buffers a write, which is durable with the next {@link #sync}. The chunks of a snapshot count only once it is

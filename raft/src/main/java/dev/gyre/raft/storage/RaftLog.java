@@ -187,10 +187,11 @@ public final class RaftLog<E> implements LogStorage<E> {
     }
 
     @Override
-    public void saveSpace(boolean isScarce) {
+    public void saveSpace(boolean isScarce, long freeBytes) {
         if (!isUnusable && !isClosing) {
             segments.saveSpace(isScarce, snapshots.temporaryFiles());
             archive.refuse(isScarce);
+            JournaledStorage.shrinkJournal(storage, isScarce ? 0 : freeBytes);
         }
     }
 

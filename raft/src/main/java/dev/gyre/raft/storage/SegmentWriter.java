@@ -179,7 +179,7 @@ final class SegmentWriter {
         savesSpace = isScarce;
         if (isScarce) {
             spares.takeReady().forEach(name -> temporaryFiles.delete(temporaryFiles.renameForDeletion(name)));
-            JournaledStorage.shrinkJournal(storage);
+            
         }
     }
 
