@@ -152,7 +152,8 @@ public final class BackupFile {
     /** Deletes what killed backups to the same file have left. */
     private static void deleteAbandoned(Path folder, Path file) throws IOException {
         var name = Pattern.compile(Pattern.quote(file.getFileName() + ".") + "[0-9]+\\.part");
-        try (var parts = Files.newDirectoryStream(folder, other -> name.matcher(other.getFileName().toString()).matches())) {
+        try (var parts = Files.newDirectoryStream(
+                folder, other -> name.matcher(other.getFileName().toString()).matches())) {
             for (var part : parts) {
                 if (isAbandoned(part)) {
                     Files.deleteIfExists(part);
@@ -164,7 +165,7 @@ public final class BackupFile {
     /** A backup locks its file while it runs. A file that cannot be examined may be in use. */
     private static boolean isAbandoned(Path part) {
         try (var channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
-            return  channel.tryLock() != null;
+            return channel.tryLock() != null;
         } catch (IOException | OverlappingFileLockException inUse) {
             return false;
         }
@@ -187,7 +188,8 @@ public final class BackupFile {
     }
 
     private static String noRoom(Path file, @Nullable String detail) {
-        return "the backup does not fit on the disk of " + file + ": " + detail + ". Free some space, or name a file on another disk";
+        return "the backup does not fit on the disk of " + file + ": " + detail
+                + ". Free some space, or name a file on another disk";
     }
 
     /** Returns the folder in which a backup is to be written, after checking that this can work. */

@@ -167,7 +167,10 @@ class FullDiskTest {
                             .whenOk(index -> network.reply(message, new Msg.Ids(List.of())));
                 } else if (message.payload() instanceof Msg.Read read) {
                     int group = read.id() % rafts.size();
-                    rafts.get(group).read().whenOk(index -> network.reply(message, states.get(group).serve(read)));
+                    rafts.get(group)
+                            .read()
+                            .whenOk(index ->
+                                    network.reply(message, states.get(group).serve(read)));
                 }
             }
         }
@@ -203,7 +206,7 @@ class FullDiskTest {
                 .earlySnapshots(false)
                 .compareReplicas(false)
                 .encodeMessages(false)
-.repeatEvery(0)
+                .repeatEvery(0)
                 .chaos(Duration.ofSeconds(52));
     }
 
@@ -255,7 +258,8 @@ class FullDiskTest {
             at(24, () -> {
                 run.nodeIds().forEach(node -> assertThat(findings(node)).hasSize(node.equals(first) ? 1 : 0));
                 expected = Expected.ANYTHING;
-                called.forEach(node -> leftBytes.put(node, run.random().nextLong(MARGIN_BYTES * 3L / 2, 2L * MARGIN_BYTES)));
+                called.forEach(
+                        node -> leftBytes.put(node, run.random().nextLong(MARGIN_BYTES * 3L / 2, 2L * MARGIN_BYTES)));
             });
             at(28, () -> expected = Expected.REFUSAL);
             at(30, () -> {
@@ -269,7 +273,7 @@ class FullDiskTest {
                 long free = disks.get(restarted).freeBytes();
                 run.inject(new Fault.Crash(restarted));
                 // A file whose deletion is undone returns with its own space, which no real disk has given away yet.
-                
+
                 while (disks.get(restarted).freeBytes() < free) {
                     run.resizeDisk(restarted, DISK_BYTES, otherBytes.merge(restarted, -1024L, Long::sum));
                 }
@@ -384,8 +388,8 @@ class FullDiskTest {
     }
 
     @Test
-@Sweep
-@EveryCommit
+    @Sweep
+    @EveryCommit
     void embeddedGroupOutlivesFullDisks() {
         runEmbedded(1);
     }
@@ -419,7 +423,10 @@ class FullDiskTest {
         SEEDS.forEach(seed -> replicas().run(seed, run -> {
             var client = NodeClient.in(run, SPEC);
             var unused = new Filling(
-                    run, 1, true, (node, request) -> request instanceof Msg.Read ? client.query(request) : client.submit(request));
+                    run,
+                    1,
+                    true,
+                    (node, request) -> request instanceof Msg.Read ? client.query(request) : client.submit(request));
         }));
     }
 
@@ -457,8 +464,6 @@ class FullDiskTest {
         });
     }
 
-    
-
     @Test
     @EveryCommit
     void snapshotWithoutRoomKeepsTheLogAndIsRepeatedWhenSpaceReturns() {
@@ -483,6 +488,4 @@ class FullDiskTest {
             script.then(() -> assertThat(starts).isEqualTo(3));
         });
     }
-
-    
 }

@@ -143,7 +143,8 @@ final class SimulatedDisk {
         if (totalBytes == Long.MAX_VALUE) {
             return Long.MAX_VALUE;
         }
-        long usedBytes = visible.values().stream().mapToLong(SimulatedFileContents::size).sum();
+        long usedBytes =
+                visible.values().stream().mapToLong(SimulatedFileContents::size).sum();
         return Math.max(0, capacityBytes - usedBytes);
     }
 

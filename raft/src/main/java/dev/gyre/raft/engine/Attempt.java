@@ -68,7 +68,8 @@ public final class Attempt<T extends @Nullable Object> {
     static RuntimeException fatal(String what, Throwable failure) {
         var text = what + ": " + describe(failure);
         return failure instanceof IOException io && DiskError.of(io) == DiskError.FULL
-                ? new StorageException(StorageException.Kind.FULL, text + ". Free some disk space and restart the node", failure)
+                ? new StorageException(
+                        StorageException.Kind.FULL, text + ". Free some disk space and restart the node", failure)
                 : new InvariantViolation(text, failure);
     }
 

@@ -676,7 +676,8 @@ public final class Engine implements StateAdmin {
     @Override
     public Promise<GroupRequest.BackupPart> readBackup(long id, long offset) {
         if (id == 0 && raft.isRunning() && holder.folder().isEmpty()) {
-            Backups.requireSpace(internals.disk(), raft.status().core().snapshot().sizeBytes());
+            Backups.requireSpace(
+                    internals.disk(), raft.status().core().snapshot().sizeBytes());
         }
         return backups.read(id, offset);
     }

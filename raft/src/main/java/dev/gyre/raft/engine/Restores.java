@@ -132,7 +132,8 @@ final class Restores {
             // Discarding the upload frees its space.
             return andThen(
                     andThen(read.get(), view -> abort(id, view.upload(id).received())),
-                    aborted -> Promise.of(Outcome.of(refusal(shortage.get().prefixed("the restore has been cancelled: ")))));
+                    aborted -> Promise.of(
+                            Outcome.of(refusal(shortage.get().prefixed("the restore has been cancelled: ")))));
         }
         // Without an upload, the members have not agreed to the restore.
         return andThen(
@@ -210,13 +211,17 @@ final class Restores {
             long freeBytes = FreeSpace.freeBytes(folder.get());
             if (freeBytes < stateBytes + logBytes) {
                 throw refusal(RaftProblem.DISK_FULL.problem(node.nodeId() + " needs " + (stateBytes + logBytes)
-                        + " bytes for the restore, but only " + freeBytes + " bytes are free on its disk at " + folder.get()
+                        + " bytes for the restore, but only " + freeBytes + " bytes are free on its disk at "
+                        + folder.get()
                         + ". Free some space, or enlarge the disk"));
             }
         }
-        raft.internals().disk().refusalOfFiles(folder.isPresent() ? logBytes : stateBytes + logBytes, "the restore").ifPresent(reason -> {
-            throw refusal(reason);
-        });
+        raft.internals()
+                .disk()
+                .refusalOfFiles(folder.isPresent() ? logBytes : stateBytes + logBytes, "the restore")
+                .ifPresent(reason -> {
+                    throw refusal(reason);
+                });
     }
 
     private void requireRoom(long sizeBytes) {

@@ -112,7 +112,8 @@ public final class ServiceBackups implements StateAdmin, OwnEntries {
         requireSnapshots();
         if (id == 0 && raft.isRunning()) {
             // The snapshot is copied twice.
-            Backups.requireSpace(group.disk(), 2 * raft.status().core().snapshot().sizeBytes());
+            Backups.requireSpace(
+                    group.disk(), 2 * raft.status().core().snapshot().sizeBytes());
         }
         return backups.read(id, offset);
     }
@@ -138,9 +139,11 @@ public final class ServiceBackups implements StateAdmin, OwnEntries {
                     RaftProblem.GROUP_STOPPED.problem("the group has been stopped"))));
         } else if (raft.status().core().snapshot().last().index() >= index) {
             stored.complete(new Outcome.Ok<>(index));
-        } else if (group.disk().failedSnapshots() > failures && group.disk().snapshotFailure().isPresent()) {
+        } else if (group.disk().failedSnapshots() > failures
+                && group.disk().snapshotFailure().isPresent()) {
             var reason = group.disk().snapshotFailure().get();
-            stored.complete(Outcome.of(new RpcError(ErrorCode.ABORT, reason.prefixed("a backup needs a snapshot, but "))));
+            stored.complete(
+                    Outcome.of(new RpcError(ErrorCode.ABORT, reason.prefixed("a backup needs a snapshot, but "))));
         } else if (polls == REQUESTS_MAX * POLLS_PER_REQUEST) {
             stored.complete(
                     Outcome.of(

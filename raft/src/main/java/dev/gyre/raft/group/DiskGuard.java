@@ -52,6 +52,9 @@ public final class DiskGuard {
     /** A follower waits this long for its service to begin a snapshot. */
     private static final long ANSWER_NANOS = Duration.ofSeconds(2).toNanos();
 
+    /** A hand-over holds up proposals and may fail, so it is not tried again at once. */
+    private static final long HAND_OVER_NANOS = Duration.ofSeconds(2).toNanos();
+
     /** The bytes that a leader may append in a term below its floor. */
     private static final long TERM_BYTES = 4 << 10;
 
@@ -91,8 +94,8 @@ public final class DiskGuard {
     private boolean hasReported;
     private long reportedNanos;
     private long termBytes;
-
-    
+    private long nextHandOverNanos;
+    private boolean wasTight;
 
     private int writing;
     private long settledNanos;
@@ -112,6 +115,7 @@ public final class DiskGuard {
         this.logWriter = logWriter;
         this.replica = replica;
         settledNanos = loop.nowNanos();
+        nextHandOverNanos = settledNanos;
         nextSnapshotNanos = settledNanos - RETRY_NANOS;
     }
 
@@ -169,15 +173,27 @@ public final class DiskGuard {
     /** Returns why writes are refused, if they are. */
     public Optional<Problem> refusal() {
         var shortage = anyShortage();
-        if (shortage.isEmpty() || replica.membership().electorate().stream().allMatch(this::hasRoom) || hasMajorityWithRoom()) {
+        if (shortage.isEmpty()
+                || replica.membership().electorate().stream().allMatch(this::hasRoom)
+                || hasMajorityWithRoom()) {
             return Optional.empty();
         }
-        return Optional.of(shortage.get().prefixed("writes are refused until a majority of the group has disk space: "));
+        return Optional.of(
+                shortage.get().prefixed("writes are refused until a majority of the group has disk space: "));
     }
 
     /** Returns whether a member should leave the leadership to those that have room. */
     boolean shouldFollow(String member) {
         return !hasRoom(member) && hasMajorityWithRoom();
+    }
+
+    /** Returns whether a leader that {@linkplain #shouldFollow should follow} may try to hand over now. */
+    boolean takeHandOver(long nowNanos) {
+        if (nowNanos - nextHandOverNanos < 0) {
+            return false;
+        }
+        nextHandOverNanos = nowNanos + HAND_OVER_NANOS;
+        return true;
     }
 
     /** Returns what an operator has to know. */
@@ -194,9 +210,10 @@ public final class DiskGuard {
     /** Returns why the leader's log cannot take entries of the given size at all, if that is so. */
     Optional<Problem> refusalOfEntries(long bytes) {
         budget.refresh(loop.nowNanos());
-        return !isDurable || fits(bytes, budget.marginBytes(), TERM_BYTES)
+        long floorBytes = shouldFollow(loop.nodeId()) ? budget.reserveBytes() : budget.marginBytes();
+        return !isDurable || fits(bytes, floorBytes, TERM_BYTES)
                 ? Optional.empty()
-                : Optional.of(budget.lackOf(budget.marginBytes() + bytes, "its log"));
+                : Optional.of(budget.lackOf(floorBytes + bytes, "its log"));
     }
 
     /** Returns how many entries of an append a follower can store. The leader sends the others again. */
@@ -212,16 +229,23 @@ public final class DiskGuard {
         while (count < entries.size() && bytes + entries.get(count).countedBytes() <= maxBytes) {
             bytes += entries.get(count++).countedBytes();
         }
-        return !(isFull() && keepsReserveFrom(bytes)) && fits(bytes, budget.marginBytes() / 2, 2 * TERM_BYTES) ? count : 0;
+        return !(isFull() && keepsReserveFrom(bytes)) && fits(bytes, budget.marginBytes() / 2, 2 * TERM_BYTES)
+                ? count
+                : 0;
     }
 
     private boolean keepsReserveFrom(long bytes) {
-        // A service may have to catch up before it can provide a snapshot, as one does that compares its replay with the others.
-        boolean isUnanswered = requestedNanos.isPresent() && loop.nowNanos() - requestedNanos.getAsLong() > ANSWER_NANOS;
+        // A service may have to catch up before it can provide a snapshot, as one does that compares its replay with
+        // the others.
+        boolean isUnanswered =
+                requestedNanos.isPresent() && loop.nowNanos() - requestedNanos.getAsLong() > ANSWER_NANOS;
         if (hasMajorityWithRoom()) {
             return !isUnanswered || budget.freeBytes() - bytes < replica.snapshotBytes() + 3 * budget.marginBytes();
         }
-        return !isUnanswered && bytes > TERM_BYTES && isLogWorthwhile() && (snapshotFailure.isEmpty() || hasGainedSpace());
+        return !isUnanswered
+                && bytes > TERM_BYTES
+                && isLogWorthwhile()
+                && (snapshotFailure.isEmpty() || hasGainedSpace());
     }
 
     private boolean fits(long bytes, long floorBytes, long maxTermBytes) {
@@ -229,14 +253,16 @@ public final class DiskGuard {
         if (leftBytes >= floorBytes) {
             return true;
         }
-        boolean isAllowed = termBytes + bytes <= maxTermBytes && leftBytes >= floorBytes / 8;
+        boolean isAllowed = termBytes + bytes <= maxTermBytes && leftBytes >= budget.marginBytes() / 8;
         termBytes += isAllowed ? bytes : 0;
         return isAllowed;
     }
 
     /** Returns why a follower cannot apply, and so not answer, its own proposals, if that is so. */
     Optional<Problem> exhaustion() {
-        return isFull() && (budget.freeBytes() < budget.marginBytes() || hasMajorityWithRoom()) ? budget.shortage() : Optional.empty();
+        return isFull() && (budget.freeBytes() < budget.marginBytes() || hasMajorityWithRoom())
+                ? budget.shortage()
+                : Optional.empty();
     }
 
     /** Returns whether the disk has room for the rest of a snapshot that the leader is sending. */
@@ -284,8 +310,8 @@ public final class DiskGuard {
             if (outcome instanceof Outcome.Failed<Snapshot>(var error)) {
                 attemptBytes = freeBytes;
                 failedSnapshots++;
-                snapshotFailure = Optional.of(RaftProblem.DISK_FULL.problem(
-                        loop.nodeId() + " keeps its log, because " + error.text() + ". Free some space, or enlarge the disk"));
+                snapshotFailure = Optional.of(RaftProblem.DISK_FULL.problem(loop.nodeId() + " keeps its log, because "
+                        + error.text() + ". Free some space, or enlarge the disk"));
                 log.warn("{}: {}", label, snapshotFailure.get());
                 replica.wake();
             }
@@ -349,7 +375,10 @@ public final class DiskGuard {
         if (isFull() != hasReported || (hasReported && nowNanos - reportedNanos >= REPORT_NANOS)) {
             report(nowNanos);
         }
-        if (wantsSnapshot(nowNanos) && budget.takeTurn(nowNanos)) {
+        // A log that has just become tight ends its segment first. Otherwise a few later entries would keep all of it.
+        boolean isEndingSegment = budget.isTight() && !wasTight;
+        wasTight = budget.isTight();
+        if (!isEndingSegment && wantsSnapshot(nowNanos) && budget.takeTurn(nowNanos)) {
             nextSnapshotNanos = nowNanos + 2 * SETTLE_NANOS;
             requestedNanos = OptionalLong.of(requestedNanos.orElse(nowNanos));
             replica.requestSnapshot();
@@ -381,8 +410,8 @@ public final class DiskGuard {
         /** The state is taken to have grown by the size of the entries. */
         @Override
         public long snapshotBytes() {
-            
-            return replica.snapshotBytes() + replica.logBytes() ;
+
+            return replica.snapshotBytes() + replica.logBytes();
         }
 
         @Override

@@ -1018,9 +1018,12 @@ public final class Group<E> implements JoiningReplica<E> {
         switch (message) {
             case RaftForward forward when parts != null -> parts.proposals.receiveForward(src, forward, leadership);
             case RaftForwardFailed notice when notice.program() != null -> programs.receive(src, notice.program());
-            case RaftForwardFailed notice when notice.tickets().isEmpty() && notice.toProblem().is(RaftProblem.DISK_FULL) ->
+            case RaftForwardFailed notice
+            when notice.tickets().isEmpty() && notice.toProblem().is(RaftProblem.DISK_FULL) ->
                 diskGuard.reported(src, notice.reason());
-            case RaftWire.RaftSnapshot dropped when !diskGuard.fitsSnapshot(dropped.chunk().snapshot().sizeBytes() - dropped.chunk().offset()) -> {}
+            case RaftWire.RaftSnapshot dropped
+            when !diskGuard.fitsSnapshot(
+                    dropped.chunk().snapshot().sizeBytes() - dropped.chunk().offset()) -> {}
             case RaftForwardFailed failure
             when parts != null -> {
                 parts.proposals.receiveFailure(failure);
@@ -1057,14 +1060,20 @@ public final class Group<E> implements JoiningReplica<E> {
             throw malformed(src, e);
         }
         readiness.leaderCommitted(append.commit());
-        if (decoded instanceof Message.AppendEntries<Proposal<E>> whole && !whole.entries().isEmpty()) {
+        if (decoded instanceof Message.AppendEntries<Proposal<E>> whole
+                && !whole.entries().isEmpty()) {
             int count = diskGuard.acceptedOf(whole.entries());
             if (count == 0) {
                 return;
             }
             if (count < whole.entries().size()) {
                 decoded = new Message.AppendEntries<>(
-                        whole.from(), whole.to(), whole.term(), whole.previous(), whole.commitIndex(), whole.entries().subList(0, count));
+                        whole.from(),
+                        whole.to(),
+                        whole.term(),
+                        whole.previous(),
+                        whole.commitIndex(),
+                        whole.entries().subList(0, count));
             }
         }
         step(new Input.Received<>(decoded));
@@ -1127,8 +1136,8 @@ public final class Group<E> implements JoiningReplica<E> {
             selfPersistence.tendCheckpoint(parts.core, !diskGuard.hasJustFailed(now));
         }
         boolean lacksRoom = diskGuard.shouldFollow(loop.nodeId());
-        if (lacksRoom && leadership.role() == RoleName.LEADER) {
-            leadershipPolicy.stepAside(now);
+        if (lacksRoom && leadership.role() == RoleName.LEADER && diskGuard.takeHandOver(now)) {
+            leadershipPolicy.handOver();
         }
         refusal().ifPresent(parts.proposals::failQueued);
         parts.core.doubtLeader(leadershipPolicy.doubtsLeader(now));
@@ -1146,8 +1155,10 @@ public final class Group<E> implements JoiningReplica<E> {
             if (leadership.role() == RoleName.LEADER) {
                 parts.filter.forEachSilence((member, nanos) -> excuseIfPausing(member, nanos, parts.core));
             }
-            parts.core.avoidLeadership(
-                    lacksRoom || isWithholding || shared.liveness().isDraining() || leadershipPolicy.avoidsLeading(now));
+            parts.core.avoidLeadership(lacksRoom
+                    || isWithholding
+                    || shared.liveness().isDraining()
+                    || leadershipPolicy.avoidsLeading(now));
             step(new Input.Tick<>());
         } else {
             tickTimer.arm(parts.core.nextDeadlineNanos());

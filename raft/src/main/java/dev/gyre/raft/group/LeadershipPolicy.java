@@ -19,7 +19,7 @@ import org.slf4j.Logger;
  * <ul>
  *   <li>A leader that is stopping or draining hands over to the best successor. This saves the others an election
  *       timeout (thesis §3.10).
- *   <li>A replica that cannot apply entries, or whose disk is full, hands over too, and lets the others campaign first.
+ *   <li>A replica that cannot apply entries hands over too, and lets the others campaign first.
  *   <li>A follower challenges a leader that confirms none of its reads; see {@link LeaderDoubt}.
  * </ul>
  */
@@ -105,14 +105,7 @@ final class LeadershipPolicy {
     /** Records whether applying has stalled, and if so hands over, because another node may get further. */
     void sampleApplying(boolean hasStalled, long nowNanos) {
         isStalled = hasStalled;
-        if (hasStalled) {
-            stepAside(nowNanos);
-        }
-    }
-
-    /** Hands over if this replica leads, and lets the others campaign first for a while. */
-    void stepAside(long nowNanos) {
-        if (!avoidsLeading(nowNanos)) {
+        if (hasStalled && !avoidsLeading(nowNanos)) {
             // A hand-over holds up proposals and may fail, so it is not tried again at once.
             avoidsUntilNanos = nowNanos + avoidanceNanos;
             handOver();

@@ -108,8 +108,6 @@ final class LogWriter<V> implements Snapshotter.Store, MessageFilter.MetadataWri
         return write.chunk().isPresent() ? bytes + write.chunk().get().bytes().length : bytes;
     }
 
-    
-
     /** Returns the size of the entries that wait for the next fsync. */
     long unwrittenBytes() {
         return unwrittenBytes;

@@ -94,7 +94,10 @@ final class SelfPersistence {
             deleteOldSnapshots.run();
         }
         // After a restart, the entries that the state includes have to be skipped first.
-        if (stage == Stage.IDLE && mayRequest && core.needsCheckpoint() && applyQueue.appliedIndex() >= stored.index()) {
+        if (stage == Stage.IDLE
+                && mayRequest
+                && core.needsCheckpoint()
+                && applyQueue.appliedIndex() >= stored.index()) {
             log.info("{}: a member needs entries that are gone; asking for a checkpoint", stored.label());
             stage = Stage.REQUESTED;
             applyQueue.addSignal(checkpointNeeded);

@@ -114,11 +114,14 @@ public final class DiskBudget {
             reservedBytes = wasFull || !user.usesReserve(nowNanos) ? Math.max(reservedBytes, bytes) : reservedBytes;
             logBytes += user.logBytes();
         }
-        // The logs get two and a half margins. A snapshot that fails leaves two, which must not cause refusals, and a full
+        // The logs get two and a half margins. A snapshot that fails leaves two, which must not cause refusals, and a
+        // full
         // disk needs three, so that the condition does not flap.
         int halves = wasFull ? 6 : snapshots > 0 ? 3 : 5;
         reserveBytes = reservedBytes + halves * marginBytes / 2;
-        shortage = sampledBytes < reserveBytes ? Optional.of(lackOf(reserveBytes, "its log and its next snapshot")) : Optional.empty();
+        shortage = sampledBytes < reserveBytes
+                ? Optional.of(lackOf(reserveBytes, "its log and its next snapshot"))
+                : Optional.empty();
         boolean wasTight = isTight;
         isTight = sampledBytes < largestBytes + logBytes + 5 * marginBytes;
         if ((isTight && !wasTight) || (isFull() && !wasFull)) {
@@ -128,7 +131,8 @@ public final class DiskBudget {
 
     /** Returns the problem that the disk does not have the given space for a purpose. */
     public Problem lackOf(long bytes, String purpose) {
-        return RaftProblem.DISK_FULL.problem(node + " needs " + bytes + " bytes for " + purpose + ", but " + describe());
+        return RaftProblem.DISK_FULL.problem(
+                node + " needs " + bytes + " bytes for " + purpose + ", but " + describe());
     }
 
     /** Describes the free space and the remedy, as the end of a message. */

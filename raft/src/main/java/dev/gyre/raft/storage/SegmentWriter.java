@@ -54,6 +54,9 @@ final class SegmentWriter {
     /** True while the disk is nearly full. Space then matters more than the speed of an fsync. */
     private boolean savesSpace;
 
+    /** True if the next batch starts a segment, so that the coming snapshot covers the current one. */
+    private boolean endsSegment;
+
     SegmentWriter(Storage storage, RaftLogSettings settings, LogRecovery<?> found) {
         this.storage = storage;
         this.settings = settings;
@@ -94,9 +97,13 @@ final class SegmentWriter {
      * @return the fsyncs that make the batch durable
      */
     List<Promise<Storage.Synced>> write(BatchBytes batch, LogState before, boolean hasSnapshot) {
-        if (position >= settings.segmentBytes() || (hasSnapshot && savesSpace) || ((isReused || hasSnapshot) && JournaledStorage.isShared(storage))) {
+        if (position >= settings.segmentBytes()
+                || endsSegment
+                || (hasSnapshot && savesSpace)
+                || ((isReused || hasSnapshot) && JournaledStorage.isShared(storage))) {
             file().truncate(position);
             file().close();
+            endsSegment = false;
             begin(before.lastIndex());
         }
         boolean isNew = position == 0;
@@ -105,7 +112,7 @@ final class SegmentWriter {
         long end = position + bytes.remaining() - (isReused ? Frame.HEADER_BYTES : 0);
         boolean hasGrown = end > file().size();
         file().write(position, bytes);
-        if (hasGrown && !savesSpace &&  !JournaledStorage.isShared(storage)) { // a journaled file gains nothing from it
+        if (hasGrown && !savesSpace && !JournaledStorage.isShared(storage)) { // a journaled file gains nothing from it
             preallocate(end);
         }
         position = end;
@@ -158,7 +165,10 @@ final class SegmentWriter {
             var name = segments.removeFirst().name();
             if (JournaledStorage.isInJournalOnly(storage, name)) {
                 storage.delete(name);
-            } else if (!savesSpace && settings.preallocatedBytes() > 0 && spares.hasRoom() && !JournaledStorage.isShared(storage)) {
+            } else if (!savesSpace
+                    && settings.preallocatedBytes() > 0
+                    && spares.hasRoom()
+                    && !JournaledStorage.isShared(storage)) {
                 spares.keep(name, SPARE_PREFIX + name);
             } else {
                 aside.add(temporaryFiles.renameForDeletion(name));
@@ -176,10 +186,10 @@ final class SegmentWriter {
 
     /** See {@link LogStorage#saveSpace}. */
     void saveSpace(boolean isScarce, TemporaryFiles temporaryFiles) {
+        endsSegment |= isScarce && !savesSpace;
         savesSpace = isScarce;
         if (isScarce) {
             spares.takeReady().forEach(name -> temporaryFiles.delete(temporaryFiles.renameForDeletion(name)));
-            
         }
     }
 

@@ -124,7 +124,8 @@ final class SnapshotFiles {
                         temporaryFiles.delete(part);
                         completed.complete(noRoomFor(described));
                     } else {
-                        var snapshot = described.withContent(content.get().sizeBytes(), content.get().crc32c());
+                        var snapshot = described.withContent(
+                                content.get().sizeBytes(), content.get().crc32c());
                         completed.complete(new Outcome.Ok<>(new Completed(part, snapshot)));
                     }
                 });
