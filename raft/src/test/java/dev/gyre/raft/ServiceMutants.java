@@ -26,7 +26,7 @@ final class ServiceMutants {
             new Mutant(
                     "a write is reported durable before the sync",
                     "group/Group",
-                    "logWriter.write(output.write().get());",
+                    "shared.diskBudget().spend(logWriter.write(output.write().get()));",
                     "output.write().ifPresent(write -> { logWriter.write(write); loop.signal(() -> step(new"
                             + " Input.Persisted<>(write.token()))); });"),
             new Mutant(

@@ -37,6 +37,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -210,8 +211,16 @@ class FullDiskTest {
                 .chaos(Duration.ofSeconds(52));
     }
 
+    private RaftService<?> raftOf(String node) {
+        return Objects.requireNonNull(rafts.get(node));
+    }
+
+    private Storage diskOf(String node) {
+        return Objects.requireNonNull(disks.get(node));
+    }
+
     private List<Problem> findings(String node) {
-        return rafts.get(node).findings().stream()
+        return raftOf(node).findings().stream()
                 .filter(problem -> problem.is(RaftProblem.DISK_FULL))
                 .toList();
     }
@@ -270,11 +279,11 @@ class FullDiskTest {
             });
             at(31, () -> expected = Expected.ANYTHING);
             at(32, () -> {
-                long free = disks.get(restarted).freeBytes();
+                long free = diskOf(restarted).freeBytes();
                 run.inject(new Fault.Crash(restarted));
                 // A file whose deletion is undone returns with its own space, which no real disk has given away yet.
 
-                while (disks.get(restarted).freeBytes() < free) {
+                while (diskOf(restarted).freeBytes() < free) {
                     run.resizeDisk(restarted, DISK_BYTES, otherBytes.merge(restarted, -1024L, Long::sum));
                 }
                 run.after(Duration.ofMillis(700), () -> run.inject(new Fault.Restart(restarted)));
@@ -313,7 +322,7 @@ class FullDiskTest {
         private void fill() {
             for (var node : run.nodeIds()) {
                 if (leftBytes.containsKey(node)) {
-                    long free = rafts.get(node).internals().files().freeBytes();
+                    long free = raftOf(node).internals().files().freeBytes();
                     otherBytes.merge(node, Math.clamp(free - leftBytes.get(node), 0, free / 4), Long::sum);
                 }
                 run.resizeDisk(node, DISK_BYTES, otherBytes.getOrDefault(node, 0L));
@@ -469,13 +478,15 @@ class FullDiskTest {
     void snapshotWithoutRoomKeepsTheLogAndIsRepeatedWhenSpaceReturns() {
         Script.run(1, replicas(), script -> {
             var client = script.client(SPEC);
+            script.pause(Duration.ofSeconds(1));
+            leave(script, 60 * MARGIN_BYTES);
             script.expect(() -> client.submit(new Msg.Put(0, "x".repeat(8 * MARGIN_BYTES))), new Msg.Ids(List.of()));
             leave(script, 6 * MARGIN_BYTES);
             script.pause(Duration.ofSeconds(2));
             script.then(() -> rafts.forEach((node, raft) -> {
                 assertThat(raft.internals().disk().failedSnapshots()).isPositive();
                 assertThat(raft.status().counts().snapshotsTaken()).isZero();
-                assertThat(disks.get(node).list()).noneMatch(name -> name.contains("incoming"));
+                assertThat(diskOf(node).list()).noneMatch(name -> name.contains("incoming"));
                 assertThat(findings(node)).hasSize(1);
             }));
             script.expect(() -> client.query(new Msg.Read(0)), new Msg.Ids(List.of(0)));

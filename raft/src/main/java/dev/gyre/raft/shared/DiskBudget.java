@@ -35,7 +35,7 @@ public final class DiskBudget {
         /** Returns the space to reserve for the group's next snapshot. */
         long snapshotBytes();
 
-        /** Returns whether a snapshot of the group is already using that space. */
+        /** Returns whether a snapshot of the group is already using that space, except for what the state may grow by. */
         boolean usesReserve(long nowNanos);
 
         /** Returns the size of the log that a snapshot would free. */
@@ -111,7 +111,7 @@ public final class DiskBudget {
             sampledBytes -= costOf(user.unwrittenBytes());
             long bytes = user.snapshotBytes();
             largestBytes = Math.max(largestBytes, bytes);
-            reservedBytes = wasFull || !user.usesReserve(nowNanos) ? Math.max(reservedBytes, bytes) : reservedBytes;
+            reservedBytes = Math.max(reservedBytes, wasFull || !user.usesReserve(nowNanos) ? bytes : user.logBytes());
             logBytes += user.logBytes();
         }
         // The logs get two and a half margins. A snapshot that fails leaves two, which must not cause refusals, and a
