@@ -1,6 +1,6 @@
 package dev.gyre.raft.engine;
 
-import dev.gyre.raft.storage.Headroom;
+import dev.gyre.core.disk.Headroom;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package dev.gyre.raft.shared;
 
 import dev.gyre.core.Problem;
 import dev.gyre.core.Storage;
+import dev.gyre.core.disk.Headroom;
 import dev.gyre.raft.RaftProblem;
-import dev.gyre.raft.storage.Headroom;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;

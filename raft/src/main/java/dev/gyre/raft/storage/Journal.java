@@ -6,6 +6,7 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.StorageFile;
+import dev.gyre.core.disk.Headroom;
 import dev.gyre.raft.storage.PendingWrites.Extent;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

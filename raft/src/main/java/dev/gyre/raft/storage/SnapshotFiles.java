@@ -7,6 +7,7 @@ import dev.gyre.core.RpcError;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.StorageFile;
+import dev.gyre.core.disk.Headroom;
 import dev.gyre.raft.core.Snapshot;
 import dev.gyre.raft.storage.SnapshotOutput.Content;
 import java.io.EOFException;
@@ -110,7 +111,7 @@ final class SnapshotFiles {
             }
             return Promise.of(noRoomFor(described));
         }
-        var headroom = Headroom.of(storage);
+        var headroom = new Headroom(storage::freeBytes, storage.totalBytes());
         var completed = new Promise<Completed>();
         BackgroundFileWork.on(part.file(), "writing the snapshot " + described.last(), file -> {
                     var content = new SnapshotOutput(file, headroom).writeAll(writer);

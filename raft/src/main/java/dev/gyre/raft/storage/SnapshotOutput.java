@@ -2,6 +2,7 @@ package dev.gyre.raft.storage;
 
 import dev.gyre.core.StorageException;
 import dev.gyre.core.StorageFile;
+import dev.gyre.core.disk.Headroom;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

@@ -1,7 +1,5 @@
-package dev.gyre.raft.storage;
+package dev.gyre.core.disk;
 
-import dev.gyre.core.Storage;
-import dev.gyre.core.disk.FreeSpace;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -28,15 +26,12 @@ public final class Headroom {
     private final long keptBytes;
     private long creditBytes;
 
-    private Headroom(LongSupplier freeBytes, long totalBytes) {
+    /** @param freeBytes asks the disk, on the thread that writes the file */
+    public Headroom(LongSupplier freeBytes, long totalBytes) {
         this.freeBytes = freeBytes;
         marginBytes = marginBytes(totalBytes);
         // A small snapshot is the way out of a disk that is almost full, so it must still fit.
         keptBytes = Math.min(2 * marginBytes, freeBytes.getAsLong() / 2);
-    }
-
-    static Headroom of(Storage storage) {
-        return new Headroom(storage::freeBytes, storage.totalBytes());
     }
 
     /** Returns the unit in which the space that is kept free on a disk of the given size is measured. */
@@ -45,7 +40,7 @@ public final class Headroom {
     }
 
     /** Returns whether the file may grow by so many bytes, and counts them if so. */
-    boolean take(long bytes) {
+    public boolean take(long bytes) {
         if (bytes > creditBytes) {
             long roomBytes = freeBytes.getAsLong() - keptBytes - bytes;
             if (roomBytes < 0) {
