@@ -4,7 +4,9 @@ import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
+import dev.gyre.core.StorageException;
 import dev.gyre.core.StorageFile;
+import dev.gyre.core.disk.Headroom;
 import dev.gyre.raft.storage.PendingWrites.Extent;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -65,6 +67,8 @@ public final class Journal {
     private @Nullable Promise<Storage.Synced> waiting;
     private boolean isSyncing;
     private long retainedBytes;
+    private volatile long heldBytes;
+    private long shrinkAtBytes = -1;
     private boolean isWritingThrough;
     private boolean isEvicting;
 
@@ -163,6 +167,36 @@ public final class Journal {
             deferred.subMap(prefix, prefix + Character.MAX_VALUE).clear();
             return synced;
         });
+    }
+
+    /** Returns the size of the frames in the volumes, which bounds what has yet to be written back. Any thread may call this. */
+    long heldBytes() {
+        return heldBytes;
+    }
+
+    /**
+     * Writes all files back and deletes the volumes if these exceed a quarter of the free space, unless they are small. Writing
+     * back needs space too, so it must not wait until others have taken that.
+     */
+    void shrink(long freeBytes) {
+        if (heldBytes <= freeBytes / 4 || isEvicting || nextEviction != null) {
+            return;
+        }
+        if (shrinkAtBytes < 0) {
+            shrinkAtBytes = Headroom.marginBytes(files.totalBytes()) / 4;
+        }
+        if (heldBytes > shrinkAtBytes) {
+            var eviction = new Promise<Storage.Synced>();
+            nextEviction = eviction;
+            eviction.whenDone(outcome -> {
+                if (!(outcome instanceof Outcome.Ok)) {
+                    throw new StorageException(
+                            StorageException.Kind.FAILED,
+                            "writing the journal back failed: " + outcome + ". Check the disk, and restart the node");
+                }
+            });
+            startTurn.run();
+        }
     }
 
     private void startEviction(Promise<Storage.Synced> done) {
@@ -279,6 +313,7 @@ public final class Journal {
         var volume = volumes.current(sequence);
         long start = volume.sizeBytes();
         volume.append(frame.sealed(sequence, syncedSequence), sequence);
+        volumes.appended(volume.sizeBytes() - start);
         for (var change : changes) {
             change.file.add(new Extent(change.position, change.length, sequence, volume, start + change.offset));
             if (isWritingThrough && change.file.equals(deferred.get(change.file.name()))) {
@@ -321,6 +356,7 @@ public final class Journal {
         }
         flushFrame(); // a synchronous fsync has added pledges, and a checkpoint sees only what is in the volumes
         checkpointer.advance(retainedBytes);
+        heldBytes = volumes.heldBytes();
     }
 
     /** Completes an fsync. After a failure no other is started, and the failure stops the logs. */

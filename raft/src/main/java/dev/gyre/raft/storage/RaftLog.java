@@ -187,6 +187,15 @@ public final class RaftLog<E> implements LogStorage<E> {
     }
 
     @Override
+    public void saveSpace(boolean isScarce, long freeBytes) {
+        if (!isUnusable && !isClosing) {
+            segments.saveSpace(isScarce, snapshots.temporaryFiles());
+            archive.refuse(isScarce);
+            JournaledStorage.shrinkJournal(storage, isScarce ? 0 : freeBytes);
+        }
+    }
+
+    @Override
     public void rest() {
         if (!isPledgeSynced && !isBusy && !isUnusable && !isClosing) {
             isPledgeSynced = true;
