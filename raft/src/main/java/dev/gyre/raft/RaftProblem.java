@@ -151,6 +151,13 @@ public enum RaftProblem implements ProblemCode {
     /** The state machine has halted at a call that failed, or is being rolled back. */
     MACHINE_HALTED,
 
+    /**
+     * Commands keep throwing, so the group holds back their sessions to bound the time that its rollbacks take.
+     *
+     * @since 0.6.0
+     */
+    COMMANDS_THROTTLED,
+
     /** The leader and a majority have not halted at the command that is to be refused. */
     COMMAND_NOT_REFUSABLE,
 

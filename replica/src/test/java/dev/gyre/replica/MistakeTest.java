@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -210,7 +211,7 @@ class MistakeTest {
 
     private static Promise<List<Outcome<Long>>> submit(NodeClient<Long, Long> client, int count, long amount) {
         return Promise.all(
-                Collections.nCopies(count, amount).stream().map(client::submit).toList());
+                Collections.nCopies(count, amount).stream().map(each -> client.submit(each, Duration.ofMinutes(2))).toList());
     }
 
     @ParameterizedTest
@@ -232,8 +233,7 @@ class MistakeTest {
     }
 
     /**
-     * Submits good and bad commands alternately, and checks the replies. Their timeout is long, because each decision waits for
-     * the report of a member that is down.
+     * Submits good and bad commands alternately, and checks the replies. Their timeout is long, because their session is throttled.
      */
     private static Promise<Boolean> mixedBurst(NodeClient<Long, Long> client, int pairs) {
         var replies = IntStream.range(0, 2 * pairs)
@@ -292,8 +292,56 @@ class MistakeTest {
             script.get(() -> Promise.all(bursts), outcomes -> outcomes.forEach(Outcome::orThrow));
             script.expect(() -> clients.getFirst().submit(0L), 60L);
             script.inject(new Fault.Restart(victim));
+            script.pause(Duration.ofSeconds(20)); // the throttling is reported for a while
             Script.NODES.forEach(
                     node -> script.expect(() -> script.operator(Wire.MAIN).problems(node), List.of()));
+        });
+    }
+
+    /** Crashes the leader at the moment at which the first follower calls its machine with a bad command of a burst. */
+    @Test
+    void burstNeedsNoOperatorIfTheLeaderFailsBeforeItCanVouch() {
+        var leader = new AtomicReference<>("");
+        var onFollowerCall = new AtomicReference<Runnable>(() -> {});
+        ServiceFactory<ReplicaProtocol, Runnable> replicas = node -> {
+            var replica = new ReplicaService<>(node, adder(() -> {
+                if (!node.nodeId().equals(leader.get())) {
+                    onFollowerCall.getAndSet(() -> {}).run();
+                }
+            }));
+            replica.onLeadership(token -> token.ifPresent(value -> leader.set(node.nodeId())));
+            return replica;
+        };
+        Script.runThrowing(1, replicas, script -> {
+            var client = script.client(adder(() -> {}));
+            var run = script.simulation();
+            script.pause(Duration.ofSeconds(3));
+            script.expectError(() -> client.submit(-1L), "negative");
+            script.pause(Duration.ofSeconds(1));
+            var first = new AtomicReference<>("");
+            script.then(() -> {
+                first.set(leader.get());
+                onFollowerCall.set(() -> run.after(Duration.ZERO, () -> run.inject(new Fault.Crash(first.get()))));
+            });
+            script.expectError(() -> client.submit(-1L), "negative");
+            script.expect(() -> client.submit(1L), 1L);
+            script.then(() -> assertThat(leader.get()).isNotEqualTo(first.get()));
+        });
+    }
+
+    @Test
+    void commandThatHasPassedItsTrialIsRefusedOnlyByAnOperator() {
+        var simulation = Simulation.<ReplicaProtocol, Runnable>of(ReplicaProtocol.class, node -> new ReplicaService<>(node, programOf(node.nodeId())));
+        Script.runThrowing(1, simulation.earlySnapshots(false), script -> {
+            var client = script.client(SPEC);
+            script.pause(Duration.ofSeconds(3));
+            script.expectError(() -> client.submit(new Registry.PutAndThrow("a")), "a mistake in the machine");
+            script.pause(Duration.ofSeconds(3));
+            script.expect(() -> client.submit(new Registry.Put("a", "bad")), NONE);
+            script.then(() -> Script.NODES.forEach(node -> rejected.put(node, "bad")));
+            script.restartAll();
+            script.pause(Duration.ofSeconds(10));
+            script.expect(() -> script.operator(Wire.MAIN).refuseAsAdvised("n1"), true);
         });
     }
 

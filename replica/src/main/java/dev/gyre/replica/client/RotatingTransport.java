@@ -3,15 +3,20 @@ package dev.gyre.replica.client;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.retry.Backoff;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /** A transport that sends to one member for as long as that serves, and then to the next. */
 abstract class RotatingTransport implements Transport {
     private final Supplier<List<String>> members;
     private String node;
+
+    /** The time since which {@link #node} has reported that its machine is halted, if it does. */
+    private OptionalLong haltedSinceNanos = OptionalLong.empty();
 
     /** @param members returns the current members */
     RotatingTransport(Supplier<List<String>> members, String first) {
@@ -26,18 +31,33 @@ abstract class RotatingTransport implements Transport {
     public Promise<Wire> call(Wire.Request request, Duration timeout) {
         var target = node;
         var reply = send(target, request, timeout);
-        reply.whenDone(outcome -> {
-            if (!(outcome instanceof Outcome.Ok)) {
+        reply.whenDone(outcome -> stayOrLeave(target, outcome));
+        return reply;
+    }
+
+    private void stayOrLeave(String target, Outcome<Wire> outcome) {
+        if (!node.equals(target)) {
+            return;
+        }
+        var error = Exchange.passingError(outcome);
+        if (outcome instanceof Outcome.Ok) {
+            haltedSinceNanos = OptionalLong.empty();
+        } else if (error.isPresent() && error.get().problem().is(RaftProblem.MACHINE_HALTED)) {
+            // A rollback stops all members alike, and trying one that is down would cost a whole timeout.
+            haltedSinceNanos = OptionalLong.of(haltedSinceNanos.orElse(nowNanos()));
+            if (nowNanos() - haltedSinceNanos.getAsLong() > ATTEMPT_TIMEOUT.toNanos()) {
                 leave(target);
             }
-        });
-        return reply;
+        } else {
+            leave(target);
+        }
     }
 
     private void leave(String target) {
         if (node.equals(target)) {
             // In turn rather than at random, which could miss the only running member many times.
             var nodes = members.get();
+            haltedSinceNanos = OptionalLong.empty();
             node = nodes.get((nodes.indexOf(target) + 1) % nodes.size());
         }
     }
@@ -83,9 +103,7 @@ abstract class RotatingTransport implements Transport {
                 return;
             }
             cancelNext.run();
-            if (!(outcome instanceof Outcome.Ok)) {
-                leave(target);
-            }
+            stayOrLeave(target, outcome);
             if (--open > 0 && Exchange.passingError(outcome).isPresent()) {
                 cancelNext = after(backoff.next(), this::attempt);
             } else {

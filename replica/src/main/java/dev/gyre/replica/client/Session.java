@@ -215,7 +215,13 @@ final class Session {
     private static boolean provesUse(List<Answer> answers) {
         return answers.isEmpty()
                 || answers.getFirst() instanceof Answer.Applied
-                || answers.getFirst() instanceof Answer.Refused;
+                || answers.getFirst() instanceof Answer.Refused
+                || isThrottled(answers.getFirst());
+    }
+
+    private static boolean isThrottled(Answer answer) {
+        return answer instanceof Answer.Rejected rejected
+                && rejected.toError().problem().is(RaftProblem.COMMANDS_THROTTLED);
     }
 
     private void keepAlive() {
@@ -273,6 +279,7 @@ final class Session {
             switch (answers.get(i)) {
                 case Answer.Applied applied -> submission.complete(new Outcome.Ok<>(applied));
                 case Answer.Refused refused -> submission.complete(Outcome.of(refused.toError()));
+                case Answer.Rejected held when isThrottled(held) -> postponed = postponed < 0 ? i : postponed;
                 case Answer.Rejected rejected -> submission.reject(rejected.toError());
                 case Answer.Postponed later -> postponed = postponed < 0 ? i : postponed;
                 case Answer.Expired() -> {
@@ -290,7 +297,9 @@ final class Session {
             window = Math.clamp(request.first() + postponed - 1 - request.acknowledged(), 1, window);
             goBack(true, request.first() + postponed == request.acknowledged() + 1);
         } else {
-            lastError = RaftProblem.GROUP_BUSY.problem("an earlier command has not been applied yet");
+            lastError = answers.get(postponed) instanceof Answer.Rejected held
+                    ? held.toError().problem()
+                    : RaftProblem.GROUP_BUSY.problem("an earlier command has not been applied yet");
             goBack(isCurrent, true);
         }
     }

@@ -20,9 +20,12 @@ import dev.gyre.replica.state.EntryFormat;
 import dev.gyre.replica.state.ExceptionReporter;
 import dev.gyre.replica.state.Program;
 import dev.gyre.replica.state.ReplicatedMachine;
+import dev.gyre.replica.wire.Answer;
 import dev.gyre.replica.wire.Command;
 import dev.gyre.replica.wire.JsonProtocol;
 import dev.gyre.replica.wire.Wire;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.function.Supplier;
 
 /**
@@ -38,6 +41,7 @@ final class Admission<C> {
     private final Engine engine;
     private final StateQuota quota;
     private final Applier applier;
+    private final Throttle throttle;
     private final ExceptionReporter reporter;
     private final MemberPrograms programs;
 
@@ -49,6 +53,7 @@ final class Admission<C> {
             Engine engine,
             StateQuota quota,
             Applier applier,
+            Throttle throttle,
             ExceptionReporter reporter,
             MemberPrograms programs) {
         this.programs = programs;
@@ -60,6 +65,7 @@ final class Admission<C> {
         this.engine = engine;
         this.quota = quota;
         this.applier = applier;
+        this.throttle = throttle;
     }
 
     Batch<C> batch(Wire.Submit request) {
@@ -138,8 +144,36 @@ final class Admission<C> {
 
     // ---- the leader
 
-    /** Checks the commands, and has the leader propose them. */
+    /** Checks the commands, and has the leader propose those that the {@link Throttle} admits. */
     Promise<Wire> submit(Batch<C> batch, Leader leader) {
+        var request = batch.request();
+        int admitted = throttle.admitted(request);
+        if (admitted > 0 && throttle.needsTrial(request.session())) {
+            leader.beginTrial();
+        }
+        if (admitted == batch.size()) {
+            return submitAll(batch, leader);
+        }
+        var held = Answer.Rejected.by(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, throttle.refusal(request.session())));
+        // Even without commands, the request keeps its session alive. An empty one that is not ordered would also pin it.
+        var front = new Wire.Submit(
+                request.group(),
+                request.session(),
+                request.first(),
+                request.acknowledged(),
+                request.isOrdered() || admitted == 0,
+                request.commands().subList(0, admitted),
+                request.sender());
+        return submitAll(batch(front), leader).map(reply -> {
+            var answers = new ArrayList<>(((Wire.Answers) reply).answers());
+            // A surplus answer says that the session has ended, or is somebody else's.
+            var rest = answers.size() > admitted ? answers.getFirst() : held;
+            answers.addAll(Collections.nCopies(batch.size() - answers.size(), rest));
+            return new Wire.Answers(answers);
+        });
+    }
+
+    private Promise<Wire> submitAll(Batch<C> batch, Leader leader) {
         long maxBytes = (long) engine.maxEntryBytes() - EntryFormat.OVERHEAD_BYTES - Integer.BYTES;
         batch.check((command, sent, sequence) -> {
             if (sent.bytes().length > maxBytes) {

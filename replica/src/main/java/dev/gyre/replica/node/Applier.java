@@ -1,8 +1,11 @@
 package dev.gyre.replica.node;
 
+import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.RpcError;
 import dev.gyre.core.SimulationHooks;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.engine.Control;
 import dev.gyre.raft.engine.Engine;
@@ -23,6 +26,7 @@ final class Applier {
     private final MachineStorage<?, ?, ?> storage;
     private final ReplicatedMachine<?, ?, ?> machine;
     private final StateQuota quota;
+    private final Throttle throttle;
     private final SimulationHooks hooks;
     private final String name;
     private final List<Runnable> listeners = new ArrayList<>();
@@ -39,12 +43,14 @@ final class Applier {
             Engine engine,
             MachineStorage<?, ?, ?> storage,
             StateQuota quota,
+            Throttle throttle,
             SimulationHooks hooks,
             String name) {
         this.raft = raft;
         this.engine = engine;
         this.storage = storage;
         this.quota = quota;
+        this.throttle = throttle;
         this.hooks = hooks;
         this.name = name;
         machine = storage.replicated();
@@ -99,7 +105,7 @@ final class Applier {
         }
         engine.apply(index, () -> machine.isLong(entry), () -> machine.apply(index, term, entry, quota), result -> {
             if (result.isEmpty()) {
-                answer.complete(Engine.skipped());
+                answer.complete(skipped());
                 return;
             }
             if (!hooks.equals(SimulationHooks.NONE)
@@ -113,9 +119,18 @@ final class Applier {
             if (here) {
                 engine.replies().flush();
             }
+            throttle.applied(index, entry.operation(), result.get().answer(), result.get().summary().sessions());
             changed(result.get().summary());
-            answer.complete(result.get().answer());
+            answer.complete(result.get().summary().failure().isEmpty() ? result.get().answer() : skipped());
         });
+    }
+
+    private Outcome<Wire> skipped() {
+        return summary.failure().isEmpty()
+                ? Engine.skipped()
+                : Outcome.of(new RpcError(
+                        ErrorCode.TIMEOUT,
+                        RaftProblem.MACHINE_HALTED.problem("the entry is committed, but the machine has halted")));
     }
 
     /** Takes note that something other than an entry has changed the state. */

@@ -63,6 +63,11 @@ final class Leader {
     /** The number of sessions that have been proposed, and are not in the state yet. */
     private int opening;
 
+    /** The number of {@linkplain Entry.Trial trials} that this leader has begun, and of those that have passed. */
+    private long trials;
+
+    private long passedTrials;
+
     Leader(
             NodeContext<?, Runnable> node,
             Engine engine,
@@ -213,10 +218,34 @@ final class Leader {
         });
     }
 
+    /** Begins a {@linkplain Entry.Trial trial} with the commands that are submitted next, if the group's format has trials. */
+    void beginTrial() {
+        if (isServing && applier.summary().uses(Format.POSTPONING_REFUSALS)) {
+            var unused = propose(new Entry.Trial()); // without it, a refusal may merely need an operator
+            trials++;
+        }
+    }
+
     private Promise<Wire> proposeTurn(Entry.Turn turn) {
-        return isServing
-                ? applier.propose(stamps.stamp(turn))
-                : Promises.unavailable(RaftProblem.NOT_LEADER.problem("the leadership has ended"));
+        if (!isServing) {
+            return Promises.unavailable(RaftProblem.NOT_LEADER.problem("the leadership has ended"));
+        }
+        var answers = applier.propose(stamps.stamp(turn));
+        long trial = trials;
+        return trial == passedTrials ? answers : Promises.andThen(answers, reply -> afterPassing(trial, reply));
+    }
+
+    private Promise<Wire> afterPassing(long trial, Wire reply) {
+        if (trial <= passedTrials) {
+            return Promises.ok(reply);
+        }
+        return propose(new Entry.Passed(applier.summary().logIndex())).then(outcome -> {
+            if (outcome instanceof Outcome.Ok) {
+                passedTrials = Math.max(passedTrials, trial);
+                return Promises.ok(reply);
+            }
+            return Promise.of(outcome instanceof Outcome.Unknown ? outcome : Engine.skipped());
+        });
     }
 
     // ---- timers

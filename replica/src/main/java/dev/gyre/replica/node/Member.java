@@ -96,6 +96,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
     private final Engine engine;
     private final Meters meters;
     private final GroupClock clock;
+    private final Throttle throttle;
     private final Applier applier;
     private final HashComparison hashes;
     private final Leadership leadership;
@@ -152,7 +153,8 @@ public final class Member<C, R, S extends Machine<C, R>> {
 
         // Other versions of the program may represent the same state differently.
         var name = "the machine of " + group + " in version " + program.version();
-        applier = new Applier(raft, engine, storage, quota, hooks, name);
+        throttle = new Throttle(node::nowNanos);
+        applier = new Applier(raft, engine, storage, quota, throttle, hooks, name);
         members = new Members(node, raft, address);
         // Drawn once, because the first entry of an attempt to lead may still be committed after a second attempt.
         long newGroup = node.random().nextLong(1, 1L << 53);
@@ -176,7 +178,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
         inspector.hosts("state(" + group + ")", () -> isStopped ? Optional.empty() : storage.inspectable());
         var reporter = new ExceptionReporter(inspector);
         machine.reportTo(reporter, rollsBack, node.monitoring());
-        recovery = new Recovery(node, raft, engine, machine, applier, members, leadership, group, address, rollsBack);
+        recovery = new Recovery(node, raft, engine, machine, applier, members, leadership, throttle, group, address, rollsBack);
         var traits = new ComparedMember.Traits(program.version(), storage.shape(), storage.hasCanonicalHash());
         hashes = new HashComparison(raft, admin, engine, new Compared(), traits);
         applier.onChange(hashes::scheduleBatch);
@@ -187,6 +189,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
                 engine,
                 quota,
                 applier,
+                throttle,
                 reporter,
                 raft.internals().programs());
         queries = new QueryRunner(node, engine, members, machine.guard().movesQueries());
@@ -492,6 +495,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
         var summary = applier.summary();
         var problems = new ArrayList<Problem>();
         recovery.problem().ifPresent(problems::add);
+        throttle.problem().ifPresent(problems::add);
         engine.refusal().filter(reason -> summary.logIndex() > 0).ifPresent(problems::add);
         problems.addAll(engine.problems());
         problems.addAll(hashes.problems());

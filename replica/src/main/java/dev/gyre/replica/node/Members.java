@@ -6,7 +6,9 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.codec.Components;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
+import dev.gyre.raft.group.Promises;
 import dev.gyre.raft.membership.ReplyTimeouts;
 import dev.gyre.replica.ReplicaProtocol;
 import dev.gyre.replica.wire.Format;
@@ -22,6 +24,9 @@ import java.util.TreeMap;
 /** The way to the other members of a group. */
 final class Members {
     private static final Duration PROBE_TIMEOUT = Duration.ofMillis(500);
+
+    /** A member that has missed a probe this recently is probably still down. */
+    private static final long SILENCE_NANOS = Duration.ofSeconds(10).toNanos();
 
     /**
      * What the other members have reported.
@@ -48,6 +53,9 @@ final class Members {
     private final RaftService<?> raft;
     private final String group;
     private final ReplyTimeouts probeTimeouts;
+
+    /** The members that have not answered their last probe, with the time at which it timed out. */
+    private final TreeMap<String, Long> silentSinceNanos = new TreeMap<>();
 
     /** @param group the name of the group in requests */
     Members(NodeContext<ReplicaProtocol, Runnable> node, RaftService<?> raft, String group) {
@@ -88,11 +96,32 @@ final class Members {
 
     /** Asks all other members about their machines. The promise does not fail. */
     Promise<Census> census() {
+        return census(true);
+    }
+
+    /** Works like {@link #census()}, but does not wait for a member that has just missed a probe, until it has answered another. */
+    Promise<Census> censusOfResponsive() {
+        return census(false);
+    }
+
+    private Promise<Wire> probe(String member, boolean waitsIfSilent) {
+        var answer = probeTimeouts.call(member, timeout -> call(member, new Wire.Probe(group), timeout));
+        answer.whenDone(outcome -> {
+            if (outcome instanceof Outcome.Unknown) {
+                silentSinceNanos.put(member, node.nowNanos());
+            } else {
+                silentSinceNanos.remove(member);
+            }
+        });
+        return waitsIfSilent || !silentSinceNanos.containsKey(member)
+                ? answer
+                : Promises.unavailable(RaftProblem.MEMBER_SILENT.problem(member + " has missed its last probe"));
+    }
+
+    private Promise<Census> census(boolean waitsForSilent) {
         var others = others();
-        var probe = new Wire.Probe(group);
-        var answers = others.stream()
-                .map(member -> probeTimeouts.call(member, timeout -> call(member, probe, timeout)))
-                .toList();
+        silentSinceNanos.values().removeIf(sinceNanos -> node.nowNanos() - sinceNanos > SILENCE_NANOS);
+        var answers = others.stream().map(member -> probe(member, waitsForSilent)).toList();
         return Promise.all(answers).map(outcomes -> {
             var reports = new TreeMap<String, Wire.Report>();
             var outdated = new ArrayList<String>();

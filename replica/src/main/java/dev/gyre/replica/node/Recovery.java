@@ -23,6 +23,7 @@ import dev.gyre.replica.state.Failure;
 import dev.gyre.replica.state.HungCall;
 import dev.gyre.replica.state.ReplicatedMachine;
 import dev.gyre.replica.wire.Call;
+import dev.gyre.replica.wire.Format;
 import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -30,7 +31,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
@@ -56,6 +59,10 @@ import org.slf4j.Logger;
  * commit, and applies the log again without the call. It then stores its state, so that this is not repeated. On the way it
  * also stores the state before the refused call, so that the next bad command of a burst does not repeat the log again.
  *
+ * <p>A decision on a command without a reply also postpones the commands that follow it in the log, since any of them may cost
+ * another rollback. Their clients send them again, and the {@link Throttle} decides when they are admitted. They then
+ * enter the log in a {@linkplain Entry.Trial trial}, so that a burst needs no operator even if the leader fails.
+ *
  * <p>A call that has {@linkplain HungCall hung} may return at another member, or at another time. So a member tries it again if
  * it is known to have returned, and the leader refuses it by itself only if every member has halted at it.
  *
@@ -69,6 +76,9 @@ final class Recovery {
 
     /** The followers halt within a round trip after the leader, so the first questions follow each other quickly. */
     private static final Duration FIRST_RETRY_DELAY = Duration.ofMillis(5);
+
+    /** A decision that takes longer has waited for a majority or an operator, which is not the fault of a client. */
+    private static final long MAX_DECISION_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final Duration MAX_REOPEN_DELAY = Duration.ofSeconds(5);
 
@@ -87,6 +97,7 @@ final class Recovery {
     private final Applier applier;
     private final Members members;
     private final Leadership leadership;
+    private final Throttle throttle;
     private final String group;
     private final String groupFlag;
     private final boolean isMain;
@@ -100,6 +111,7 @@ final class Recovery {
     private long reachedIndex;
 
     private Optional<Failure> failure = Optional.empty();
+    private long haltedNanos;
     private boolean isRollingBack;
 
     /** The last entry of which a member has reported that no client has a reply. */
@@ -108,6 +120,12 @@ final class Recovery {
     private long leadIndex;
     /** The entry of the first call since {@link #leadIndex} that the group has refused by itself, or 0. */
     private long burstIndex;
+
+    /** The entries of the {@linkplain Entry.Trial trials} since {@link #leadIndex} that have not passed. */
+    private final NavigableSet<Long> trials = new TreeSet<>();
+
+    /** The entry before which all trials have ended, which a rollback does not lower. */
+    private long passedIndex;
 
     /** The entry before which the state is to be stored when it is delivered again, or 0. */
     private long savepointIndex;
@@ -127,6 +145,7 @@ final class Recovery {
             Applier applier,
             Members members,
             Leadership leadership,
+            Throttle throttle,
             String group,
             String address,
             boolean rollsBack) {
@@ -139,6 +158,7 @@ final class Recovery {
         this.applier = applier;
         this.members = members;
         this.leadership = leadership;
+        this.throttle = throttle;
         this.group = group;
         this.rollsBack = rollsBack;
         rollbackCounter = node.monitoring()
@@ -201,6 +221,11 @@ final class Recovery {
         if (entry.operation() instanceof Entry.Lead && index > leadIndex) {
             leadIndex = index;
             burstIndex = 0;
+            endTrialsBefore(index);
+        } else if (entry.operation() instanceof Entry.Passed passed) {
+            endTrialsBefore(passed.index());
+        } else if (entry.operation() instanceof Entry.Trial && index >= passedIndex) {
+            trials.add(index);
         }
         if (entry.operation() instanceof Entry.Refuse decision) {
             if (entry.term() != 0 && burstIndex == 0 && decision.call().logIndex() >= leadIndex) {
@@ -214,6 +239,11 @@ final class Recovery {
                 }
             });
         }
+    }
+
+    private void endTrialsBefore(long index) {
+        passedIndex = Math.max(passedIndex, index);
+        trials.headSet(index).clear();
     }
 
     private void stateChanged() {
@@ -255,6 +285,7 @@ final class Recovery {
     }
 
     private void halt(Failure cause) {
+        haltedNanos = node.nowNanos();
         var problem = problem().orElseThrow();
         log.error(
                 "{} {}: {}", node.nodeId(), group, problem, forLog(cause.cause().orElse(null)));
@@ -338,11 +369,11 @@ final class Recovery {
     }
 
     /**
-     * Returns whether the log shows the same. A leader that has halted answers nothing until it has begun a new leadership.
-     * Only a member that has been delivered the whole log may ask.
+     * Returns whether the log shows the same. A leader that has halted answers nothing until it has begun a new leadership, and
+     * neither does one during a trial. Only a member that has been delivered the whole log may ask.
      */
     private boolean isInBurst(long index) {
-        return burstIndex != 0 && index >= burstIndex && applier.summary().isBinary();
+        return (burstIndex != 0 && index >= burstIndex && applier.summary().isBinary()) || trials.lower(index) != null;
     }
 
     // ---- deciding
@@ -379,7 +410,7 @@ final class Recovery {
     private Promise<Wire> decide(Failure cause, boolean isOrdered) {
         // After the read, this member has seen any decision that has let another one pass.
         return Promises.andThen(
-                members.census().map(census -> remember(cause.call(), census)),
+                members.censusOfResponsive().map(census -> remember(cause.call(), census)),
                 census -> Promises.andThen(raft.read(), index -> {
                     var settled = new Promise<Boolean>();
                     engine.update("wait for decisions", () -> true, done -> settled.complete(new Outcome.Ok<>(done)));
@@ -445,8 +476,9 @@ final class Recovery {
     private Promise<Wire> propose(Failure cause, long term) {
         // The reason goes to the command's client or, if there is none, into a finding that all readers see.
         var reason = cause.isUnattended() ? cause.summary() : cause.description();
+        boolean postpones = term != 0 && cause.command().isPresent() && applier.summary().uses(Format.POSTPONING_REFUSALS);
         var decision =
-                new Entry.Refuse(cause.call(), "the group has refused the command, because " + reason, List.of());
+                new Entry.Refuse(cause.call(), "the group has refused the command, because " + reason, List.of(), postpones);
         return raft.submit(new Entry(true, 0, term, 0, 0, decision)).map(index -> new Wire.Done());
     }
 
@@ -457,6 +489,9 @@ final class Recovery {
             return;
         }
         rollbackCounter.accept(1);
+        long sinceNanos = node.nowNanos() - Math.min(node.nowNanos() - haltedNanos, MAX_DECISION_NANOS);
+        failure.filter(cause -> cause.call().equals(decision.call()))
+                .ifPresent(cause -> cause.command().ifPresent(request -> throttle.refused(request, cause.summary(), sinceNanos)));
         long command = applier.summary().index();
         if (command - savedCommand > engine.storingBytes() / STATE_BYTES_PER_COMMAND) {
             savedCommand = command;

@@ -100,6 +100,7 @@ final class Calls<C, R> {
         var decision = refusals.isEmpty() ? null : refusals.get(call);
         if (decision != null) {
             ledger.counters.refused.add(call);
+            ledger.counters.isPostponing |= decision.postpones();
             decision.suspects().forEach(suspect -> ledger.counters.suspects.put(suspect.place(), suspect));
             return decision.reason();
         }

@@ -19,6 +19,9 @@ final class Counters {
     /** Precedes the optional {@link #suspects}, where otherwise an index stands. */
     private static final long SUSPECTS_FOLLOW = -1;
 
+    /** Stands in the same place, before any suspects, while the group {@link #isPostponing}. */
+    private static final long POSTPONING = -2;
+
     /** Whether the group has had a {@linkplain Entry binary entry}. */
     boolean isBinary;
 
@@ -50,6 +53,9 @@ final class Counters {
     /** The commands that are refused with those calls, by their places, until the log reaches the decision. */
     final NavigableMap<Call, Suspect> suspects = new TreeMap<>();
 
+    /** Whether commands are left out, because they follow a call whose refusal {@linkplain Entry.Refuse#postpones postpones} them. */
+    boolean isPostponing;
+
     /** The sessions of a restored state whose end has not been reported to the machine yet. */
     final List<Long> endedSessions = new ArrayList<>();
 
@@ -71,6 +77,9 @@ final class Counters {
         out.writeLong(fencingToken);
         out.writeLong(logNumber);
         out.writeLong(restoredIndex);
+        if (isPostponing) {
+            out.writeLong(POSTPONING);
+        }
         if (!suspects.isEmpty()) {
             out.writeLong(SUSPECTS_FOLLOW);
             Binary.writeList(suspects.values(), Suspect::write, out);
@@ -90,6 +99,10 @@ final class Counters {
         logNumber = in.getLong();
         restoredIndex = in.getLong();
         lastDecisionIndex = in.getLong();
+        isPostponing = lastDecisionIndex == POSTPONING;
+        if (isPostponing) {
+            lastDecisionIndex = in.getLong();
+        }
         suspects.clear();
         if (lastDecisionIndex == SUSPECTS_FOLLOW) {
             Binary.readList(Suspect::read, in).forEach(suspect -> suspects.put(suspect.place(), suspect));

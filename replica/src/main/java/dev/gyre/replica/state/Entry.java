@@ -62,6 +62,15 @@ public record Entry(
     /** Applies the commands of several requests, which the leader has received in one turn. */
     public record Turn(List<Commands> requests) implements Operation {}
 
+    /**
+     * Announces commands that may well throw. The leader replies to no later command until a {@link Passed} covers this entry, so
+     * that a successor can refuse one without an operator.
+     */
+    public record Trial() implements Operation {}
+
+    /** Ends the trials before {@code index}, up to which the leader has applied the log. */
+    public record Passed(long index) implements Operation {}
+
     /** Switches the group to a {@link Format} for good. */
     public record Upgrade(int format) implements Operation {}
 
@@ -89,6 +98,8 @@ public record Entry(
      * term of its entry is 0 if a client may have had a reply to the call.
      *
      * @param suspects later commands that are refused with it. Only a stored entry lists any.
+     * @param postpones whether the commands between the call and the next decision or leadership are left out, so that a burst of bad
+     *     ones costs one rollback. No client has had a reply to them, so each is sent again.
      */
-    public record Refuse(Call call, String reason, List<Suspect> suspects) implements Operation {}
+    public record Refuse(Call call, String reason, List<Suspect> suspects, boolean postpones) implements Operation {}
 }

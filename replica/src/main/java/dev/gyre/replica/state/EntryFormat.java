@@ -132,6 +132,11 @@ public final class EntryFormat implements EntryCodec<Entry> {
                     writeInTurn(request, out);
                 }
             }
+            case Entry.Trial() -> out.writeByte('V');
+            case Entry.Passed(long index) -> {
+                out.writeByte('W');
+                out.writeLong(index);
+            }
             case Entry.Hash() -> out.writeByte('H');
             case Entry.Snapshot(boolean isCompared) -> {
                 out.writeByte('P');
@@ -157,7 +162,7 @@ public final class EntryFormat implements EntryCodec<Entry> {
                 Binary.writeBytes(Lazy.CONTROLS.encode(control), out);
             }
             case Entry.Refuse decision -> {
-                out.writeByte('R');
+                out.writeByte(decision.postpones() ? 'Q' : 'R');
                 Call.write(decision.call(), out);
                 Binary.writeText(decision.reason(), out);
             }
@@ -234,6 +239,8 @@ public final class EntryFormat implements EntryCodec<Entry> {
             case 'O', 'E' -> new Entry.Open(readLastOwner(in), tag == 'E');
             case 'U' -> new Entry.Upgrade(in.getInt());
             case 'M' -> readTurn(in);
+            case 'V' -> new Entry.Trial();
+            case 'W' -> new Entry.Passed(in.getLong());
             case 'H' -> new Entry.Hash();
             case 'P' -> new Entry.Snapshot(in.get() != 0);
             case 'X' -> new Entry.Close(in.getLong(), readLastOwner(in));
@@ -248,11 +255,12 @@ public final class EntryFormat implements EntryCodec<Entry> {
             case 'S' -> new Entry.Configure(in.getInt(), in.getLong());
             case 'L' -> new Entry.Lead(new Entry.Configure(in.getInt(), in.getLong()), in.getLong());
             case 'B' -> new Entry.Restore(Lazy.CONTROLS.decode(Binary.readBytes(in)));
-            case 'R' ->
+            case 'R', 'Q' ->
                 new Entry.Refuse(
                         Call.read(in),
                         Binary.readText(in),
-                        in.hasRemaining() ? Binary.readList(Suspect::read, in) : List.of());
+                        in.hasRemaining() ? Binary.readList(Suspect::read, in) : List.of(),
+ tag == 'Q');
             default ->
                 throw new IllegalArgumentException("an entry has the unknown operation " + tag + ": upgrade Gyre");
         };

@@ -243,6 +243,7 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
                     Math.max(counters.lastDecisionIndex, refuse.call().logIndex());
             counters.refused.headSet(new Call(counters.lastDecisionIndex, 0)).clear();
             counters.suspects.headMap(new Call(index, 0)).clear();
+            counters.isPostponing = false;
             return done();
         }
         if (term != entry.term()) {
@@ -256,6 +257,7 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
         }
         wallClockMicros = entry.wallClockMicros();
         if (entry.operation() instanceof Entry.Lead lead) {
+            counters.isPostponing = false;
             restartIfRecovered(lead.logNumber());
         }
         if (!counters.endedSessions.isEmpty()) {
@@ -357,16 +359,16 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
         if (count == 0 && !batch.isOrdered()) { // a keep_alive. The Java client also sends empty requests as probes.
             ledger.pin(first.session());
         }
-        if (count == 0 || (batch.isOrdered() && ledger.sessions().isAhead(first))) {
+        if (count == 0 || ledger.counters.isPostponing || (batch.isOrdered() && ledger.sessions().isAhead(first))) {
             return ledger.keepAlive(first.session())
                     ? Collections.nCopies(count, new Answer.Postponed(false))
                     : List.of(new Answer.Expired());
         }
         var answers = new ArrayList<Answer>(count);
-        while (answers.size() < count) {
+        while (answers.size() < count && !ledger.counters.isPostponing) {
             int place = answers.size();
             var request = new SessionRequest(first.session(), first.sequence() + place, first.acknowledged());
-            switch (ledger.apply(request, () -> execute(batch, before, place, calls))) {
+            switch (ledger.apply(request, () -> execute(request, batch, before, place, calls))) {
                 case SessionOutcome.Applied<Answer>(var answer) -> answers.add(answer);
                 case SessionOutcome.Repeated<Answer>(var answer) -> answers.add(answer);
                 case SessionOutcome.Expired<Answer>() -> answers.add(new Answer.Expired());
@@ -379,11 +381,14 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
                                     + " stored: use a new sequence number for each new command"));
             }
         }
+        while (answers.size() < count) {
+            answers.add(new Answer.Postponed(false));
+        }
         return answers;
     }
 
     @SuppressWarnings("unchecked") // The leader has decoded the command with this program's codec.
-    private Answer execute(Entry.Commands batch, int before, int place, Calls<C, R> calls) {
+    private Answer execute(SessionRequest request, Entry.Commands batch, int before, int place, Calls<C, R> calls) {
         return switch (batch.commands().get(place)) {
             case Command.Withheld(int code, var text) -> new Answer.Refused(code, text);
             case Command.Sent sent when batch.version() > ledger.counters.version -> notActive(batch.version());
@@ -393,13 +398,12 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
                     decoded = (C) batch.decoded()[place];
                     batch.decoded()[place] = null;
                 }
-                // Only the Java client asks for order.
-                yield calls.apply(
-                        before + place + 1,
-                        bytes,
-                        batch.isOrdered(),
-                        decoded,
-                        batch.first().session());
+                try {
+                    // Only the Java client asks for order.
+                    yield calls.apply(before + place + 1, bytes, batch.isOrdered(), decoded, request.session());
+                } catch (Calls.Halt halt) {
+                    throw new Calls.Halt(halt.culprit(), halt.failure().in(request));
+                }
             }
         };
     }

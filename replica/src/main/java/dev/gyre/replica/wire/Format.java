@@ -22,6 +22,9 @@ public final class Format {
     /** The format from which only a session that nobody relies on is evicted, and a shorter timeout spares the open ones. */
     public static final int GUARANTEED_SESSIONS = 20;
 
+    /** The format from which the refusal of a command can postpone those that follow it in the log, and which has trials. */
+    public static final int POSTPONING_REFUSALS = 20;
+
     /** The oldest format in which a leader serves, which is that of the previous release. */
     public static final int SERVED = EXACT_VALUES;
 
