@@ -22,7 +22,7 @@ import java.util.Optional;
  * {@code raft-admin} runs it with the standard commands {@code status}, {@code members}, {@code add-node},
  * {@code remove-node}, {@code replace-node}, {@code transfer}, {@code drain}, {@code undrain}, {@code acknowledge},
  * {@code backup}, {@code restore} and {@code import}. They also work with a service that has a
- * {@link dev.gyre.raft.replicated.GroupAdmin}. For a {@code Replica}, there are also {@code refuse}, {@code groups},
+ * {@link dev.gyre.raft.replicated.GroupAdmin}. For a {@code Replica}, there are also {@code refuse}, {@code sessions}, {@code end-session}, {@code groups},
  * {@code create-group} and {@code drop-group}. A service can add commands of its own, which share the flags for
  * addresses, credentials and timeouts:
  *
@@ -60,7 +60,7 @@ public final class AdminCli {
               --tls-key FILE              the private key of the client certificate
               --token-file FILE           authenticate with the token in this file (default: $GYRE_TOKEN)
               --timeout DURATION          how long to wait for each request (default: 10s; 4s for status and members)
-              --json                      print status, members, groups or the result for each group as JSON
+              --json                      print status, members, groups, sessions or the result for each group as JSON
               --                          treat the remaining words as operands, even if they begin with --
 
             Exit codes: 0 success, 1 failure, 2 invalid command line, 3 the outcome of the change is unknown.
@@ -101,6 +101,12 @@ public final class AdminCli {
 
     private static final Command REFUSE = new Command(
             "refuse INDEX", "skip the command on which a Replica's machine has halted", AdminCommands::refuse, false);
+
+    private static final Command SESSIONS = new Command(
+            "sessions [ORDER]", "print a Replica's sessions by commands, thrown, bytes or idle", SessionCommands::list, true);
+
+    private static final Command END_SESSION = new Command(
+            "end-session SESSION", "end a client's session, which releases its locks", SessionCommands::end, false);
 
     private static final Command ACKNOWLEDGE = new Command(
             "acknowledge CODE", "clear a report of wrong results at all members", AdminCommands::acknowledge, false);
@@ -155,6 +161,8 @@ public final class AdminCli {
             UNDRAIN,
             IMPORT,
             REFUSE,
+            SESSIONS,
+            END_SESSION,
             ACKNOWLEDGE,
             ABORT_RESTORE,
             PRINT_STATE,
@@ -193,6 +201,8 @@ public final class AdminCli {
             ABORT_RESTORE,
             PRINT_STATE,
             REFUSE,
+            SESSIONS,
+            END_SESSION,
             ACKNOWLEDGE,
             GROUPS,
             CREATE_GROUP,
@@ -223,7 +233,7 @@ public final class AdminCli {
 
     /**
      * Returns this command line with one more command. One named {@code drain}, {@code undrain}, {@code import} or {@code refuse}
-     * replaces the standard command of that name, as does one named after {@code abort-restore}, {@code acknowledge}, {@code print-state} or a command for several groups.
+     * replaces the standard command of that name, as does one named after {@code abort-restore}, {@code acknowledge}, {@code print-state} or a command for sessions or several groups.
      *
      * @param usage the name and the operands, with optional ones in brackets, such as {@code put KEY [VALUE]}
      * @param help what the command does, in a few words

@@ -82,13 +82,15 @@ class AccessMatrixTest {
             """
             raft_add_member raft_remove_member raft_transfer raft_backup raft_drain raft_undrain
             raft_restore_begin raft_restore_part raft_restore_commit
-            raft_read_backup raft_begin_upload raft_write_upload raft_refuse raft_abort_restore raft_acknowledge""",
+            raft_read_backup raft_begin_upload raft_write_upload raft_refuse raft_abort_restore raft_acknowledge
+            raft_list_sessions raft_end_session""",
             MEMBERS,
             """
             raft_restore_check raft_restore_check_ok raft_status_ok raft_members_ok raft_transfer_ok raft_backup_ok
             raft_restore_progress raft_restore_ok raft_replica_ok raft_replicas_ok raft_drain_ok raft_liveness_ok
             raft_group_ok raft_backup_part raft_upload_progress raft_check_upload raft_refuse_ok raft_report_ok
-            raft_abort_restore_ok raft_acknowledge_ok raft_ask_state raft_ask_state_ok raft_read_snapshot""");
+            raft_abort_restore_ok raft_acknowledge_ok raft_ask_state raft_ask_state_ok raft_read_snapshot
+            raft_session_list raft_end_session_ok""");
 
     private static final Map<String, String> NODE_CHANGES = Map.of(
             ADMIN, "raft_change_node",
@@ -117,7 +119,7 @@ class AccessMatrixTest {
             open_session_ok close_session_ok applied refused session_expired session_full watch_ok program_version
             program_version_ok state_hash replica_opened replica_done replica_answers replica_events replica_probe
             replica_release
-                    replica_report replica_step replica_step_ok replica_refuse""");
+                    replica_report replica_step replica_step_ok replica_refuse replica_list_sessions replica_session_list""");
 
     private static final Map<String, String> CLUSTER_JOB = Map.of(
             READ,

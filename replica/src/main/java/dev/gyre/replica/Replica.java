@@ -22,6 +22,7 @@ import dev.gyre.net.NetSettings;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.engine.Attempt;
+import dev.gyre.raft.group.Promises;
 import dev.gyre.raft.membership.NodeChange;
 import dev.gyre.raft.replicated.Admin;
 import dev.gyre.replica.client.ClientCore;
@@ -371,11 +372,24 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
      */
     public <T extends @Nullable Object> CompletableFuture<Indexed<T>> readIndexed(
             Function<? super S, ? extends T> reader) {
-        return bridge.call(
-                        () -> this.<T>readUntil(
-                                service.node().nowNanos() + ClientCore.DEFAULT_TIMEOUT.toNanos(), reader),
-                        ClientCore.DEFAULT_TIMEOUT)
+        return bridge.call(() -> this.<T>readInTime(reader), ClientCore.DEFAULT_TIMEOUT)
                 .thenApply(Attempt::get);
+    }
+
+    /** Ends a read at its deadline, which a single attempt may outlast. */
+    private <T extends @Nullable Object> Promise<Attempt<Indexed<T>>> readInTime(Function<? super S, ? extends T> reader) {
+        var timeout = ClientCore.DEFAULT_TIMEOUT;
+        return this.<T>readUntil(service.node().nowNanos() + timeout.toNanos(), reader)
+                .withTimeout(service.node(), timeout)
+                .then(outcome -> outcome instanceof Outcome.Unknown
+                        ? Promises.unavailable(whyNotRead().prefixed("the machine was not read within " + timeout + ": "))
+                        : Promise.of(outcome));
+    }
+
+    private Problem whyNotRead() {
+        return readiness().obstacles().stream()
+                .findFirst()
+                .orElseGet(() -> RaftProblem.GROUP_BUSY.problem("it is still busy with earlier calls, or with this reader"));
     }
 
     private <T extends @Nullable Object> Promise<Attempt<Indexed<T>>> readUntil(

@@ -121,6 +121,21 @@ class JsonClientTest {
     }
 
     @Test
+    void numbersOutOfRangeAreMalformed() throws IOException {
+        var nodes = new NetCluster<>(folder, 1);
+        var node = nodes.address("n0");
+        try (var replica = Replica.start(nodes.settings("n0"), withTokens(), Registry.SPEC)) {
+            replica.addGroup("names", Registry.SPEC);
+            var last = "'type':'submit','session':1" + PUT.replace("'sequence':1", "'sequence':" + Long.MAX_VALUE);
+            for (var request : List.of(last, inGroup(last))) {
+                assertThat(ask(node, ANN, request).toString()).contains("\"code\":12", "" + Long.MAX_VALUE);
+            }
+            assertThat(ask(node, ANN, "'type':'watch','prefix':'','after':-5").toString())
+                    .contains("\"code\":12", "-5");
+        }
+    }
+
+    @Test
     void keepAlivesPostponeTheExpiry() {
         var timeout = Duration.ofSeconds(10);
         Script.run(Registry.SPEC.withSessionTimeout(timeout), script -> {

@@ -24,9 +24,11 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -295,6 +297,26 @@ class MistakeTest {
             script.pause(Duration.ofSeconds(20)); // the throttling is reported for a while
             Script.NODES.forEach(
                     node -> script.expect(() -> script.operator(Wire.MAIN).problems(node), List.of()));
+        });
+    }
+
+    /** The format is raised only when all members have answered, and a member of 0.5.0 could not read the new entries. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyTheCurrentFormatPostponesABurstAndHasTrials(boolean isCurrent) {
+        var replicas = new ArrayList<ReplicaService<?, ?, ?>>();
+        var spec = adder(() -> {});
+        LongSupplier lastIndex = () -> replicas.stream().mapToLong(replica -> replica.raft().status().appliedIndex()).max().orElseThrow();
+        Script.runThrowing(1, node -> Script.kept(new ReplicaService<>(node, spec), replicas), script -> {
+            var client = script.client(spec);
+            var before = new AtomicLong();
+            script.inject(isCurrent ? new Fault.HealLinks() : new Fault.Crash("n2"));
+            script.get(() -> submit(client, 6, -1), replies -> replies.forEach(Script::definiteError));
+            script.then(() -> assertThat(script.sent(Wire.Answers.class).toString().contains("commands-throttled")).isEqualTo(isCurrent));
+            script.pause(Duration.ofSeconds(8));
+            script.then(() -> before.set(lastIndex.getAsLong()));
+            script.expect(() -> client.submit(1L), 1L);
+            script.then(() -> assertThat(lastIndex.getAsLong() - before.get()).isEqualTo(isCurrent ? 3 : 1));
         });
     }
 

@@ -10,6 +10,8 @@ import dev.gyre.admin.Cluster;
 import dev.gyre.core.Authorizer;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
+import dev.gyre.core.codec.Json;
 import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.net.ClusterState;
 import dev.gyre.net.NetOptions;
@@ -33,6 +35,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -181,6 +184,69 @@ class OperationTest {
             assertThat(admin(cluster, "refuse", "last")).startsWith("2").contains("INDEX must be");
             assertThat(admin(cluster, advice.group(1).split(" ", -1))).startsWith("0");
             assertThat(replica.submit(new Registry.Put("a", "good")).join()).isEmpty();
+        }
+    }
+
+    @Test
+    @EveryCommit
+    void operatorListsSessionsByTheirUseAndEndsOne() throws IOException {
+        try (var cluster = NetCluster.start(folder, Registry.SPEC);
+                var busy = ReplicaClient.connect(Cluster.at(cluster.addresses()), Registry.SPEC);
+                var careless = ReplicaClient.connect(Cluster.at(cluster.addresses()), Registry.SPEC)) {
+            var holder = new CompletableFuture<Long>();
+            careless.onSessionState((state, session) -> holder.complete(session));
+            careless.submit(new Registry.Claim("lock")).join();
+            assertThat(NetCluster.errorOf(careless.submit(new Registry.PutAndThrow("a"))).code()).isEqualTo(ErrorCode.ABORT);
+            IntStream.range(0, 5).forEach(i -> busy.submit(new Registry.Put("a", "" + i)).join());
+            var follower = cluster.address(cluster.follower()).toString();
+
+            var listed = Json.MAPPER.readTree(admin(cluster, "sessions", "--json", "--at", follower).substring("0: ".length()));
+            assertThat(listed.findValuesAsText("commands")).containsExactly("5", "2");
+            assertThat(listed.findValuesAsText("thrown")).containsExactly("0", "1");
+            assertThat(listed.findValuesAsText("evictable")).containsOnly("false");
+            assertThat(listed.findValuesAsText("reply_bytes")).hasSize(2).doesNotContain("0");
+            assertThat(admin(cluster, "sessions", "thrown").lines()).hasSize(3).element(1).asString().startsWith(holder.join() + " ");
+            assertThat(admin(cluster, "sessions", "size")).startsWith("2").contains("ORDER must be");
+
+            assertThat(admin(cluster, "end-session", "" + holder.join(), "--at", follower)).startsWith("0");
+            assertThat(busy.query(new Registry.Get("lock")).join()).isEmpty();
+            assertThat(admin(cluster, "end-session", "" + holder.join())).startsWith("1").contains("no open session");
+            assertThat(admin(cluster, "end-session", "all")).startsWith("2");
+            assertThat(careless.submit(new Registry.Claim("lock")).join()).isEmpty();
+        }
+    }
+
+    @Test
+    @EveryCommit
+    void operatorSeesWhoseSessionItIsAndEndsItInAFurtherGroup() throws IOException {
+        var tokens = Files.writeString(folder.resolve("tokens"), "ann write the-token-of-ann\nroot admin the-token-of-root\n");
+        var ann = Files.writeString(folder.resolve("ann"), "the-token-of-ann").toString();
+        var root = Files.writeString(folder.resolve("root"), "the-token-of-root").toString();
+        try (var cluster = new NetCluster<Bank.Command, Bank.Reply, Bank>(folder, 1)) {
+            var names = cluster.start("n0", NetOptions.DEFAULT.withAuthTokens(tokens), BANK).addGroup("names", Registry.SPEC);
+            var asAnn = Cluster.at(cluster.addresses()).withGroup("names").withCredentials(ClientCredentials.NONE.withToken("the-token-of-ann"));
+            try (var client = ReplicaClient.connect(asAnn, Registry.SPEC)) {
+                client.submit(new Registry.Claim("lock")).join();
+
+                assertThat(admin(cluster, "sessions", "--group", "names", "--token-file", ann)).startsWith("1");
+                var row = admin(cluster, "sessions", "--group", "names", "--token-file", root).lines().toList().getLast();
+                assertThat(row).endsWith(" ann");
+                assertThat(admin(cluster, "end-session", row.split(" ", -1)[0], "--group", "names", "--token-file", root)).startsWith("0");
+                assertThat(names.query(new Registry.Get("lock")).join()).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    @Slow
+    void readWithoutALeaderSaysSoAlthoughAnAttemptOutlastsItsDeadline() {
+        var peers = new NetCluster<>(folder, 3).settings("n0").peers();
+        var settings = NetSettings.fromCommandLine("--node=n0", "--listen=localhost:0", "--cluster-state=new", "--raft-request-timeout=20s");
+        try (var replica = Replica.start(settings.withPeers(peers).dataIn(folder), BANK)) {
+            var error = NetCluster.errorOf(replica.read(bank -> true));
+
+            assertThat(error.code()).isEqualTo(ErrorCode.TEMPORARILY_UNAVAILABLE);
+            assertThat(error.problem().code()).isIn(replica.readiness().obstacles().stream().map(Problem::code).toList());
         }
     }
 

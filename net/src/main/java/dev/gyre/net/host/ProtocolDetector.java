@@ -43,12 +43,12 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         if (matching == PEER_PREFIX.length) {
             handOver(context, servePeer);
         } else if (matching < available) {
-            byte first = in.getByte(in.readerIndex());
-            // A frame begins with 0. It is not accepted yet, but gets an error that says so.
-            if (first == 0 || first == '{' || first == ' ' || first == '\t' || first == '\r' || first == '\n') {
+            int first = in.getUnsignedByte(in.readerIndex());
+            // A frame begins with 0. It is not accepted yet, but gets an error that says so, as does any text.
+            if (first == 0 || first >= ' ' || first == '\t' || first == '\r' || first == '\n') {
                 handOver(context, serveClient);
             } else {
-                log.refused(context.channel(), "it does not send JSON: its first byte is " + (first & 0xff));
+                log.refused(context.channel(), "it does not send JSON: its first byte is " + first);
                 in.skipBytes(in.readableBytes());
                 Channels.close(context.channel());
             }

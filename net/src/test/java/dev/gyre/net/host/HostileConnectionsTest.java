@@ -8,6 +8,7 @@ import dev.gyre.net.testing.LineClient;
 import dev.gyre.net.testing.Msg;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,6 +48,17 @@ class HostileConnectionsTest {
         try (var stranger = new LineClient(node.address())) {
             stranger.send("SSH-2.0-OpenSSH\r\n");
             assertThat(stranger.isClosedByNode()).isTrue();
+        }
+    }
+
+    @Test
+    void firstLineThatIsNoObjectIsAnsweredAndNothingAfterItIsServed() throws Exception {
+        for (var line : List.of("status", "[1]", "7", "POST / HTTP/1.1")) {
+            try (var client = new LineClient(node.address())) {
+                assertThat(client.ask(line + "\n{\"type\":\"echo\",\"echo\":\"x\",\"msg_id\":1}"))
+                        .contains("\"code\":12", "line 1");
+                assertThat(client.next()).isEmpty();
+            }
         }
     }
 

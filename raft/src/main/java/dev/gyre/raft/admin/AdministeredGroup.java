@@ -50,6 +50,7 @@ public final class AdministeredGroup {
 
     private @Nullable NodeChanges nodeChanges;
     private @Nullable StateAdmin state;
+    private @Nullable SessionAdmin sessions;
     private Optional<BiFunction<String, GroupRequest.Claim, GroupRequest.Testimony>> witness = Optional.empty();
     private Function<List<String>, Promise<?>> follower = Promises::ok;
 
@@ -147,6 +148,11 @@ public final class AdministeredGroup {
         refusals = refuser;
     }
 
+    /** Enables the requests that list and end sessions. */
+    public void manageSessions(SessionAdmin admin) {
+        sessions = admin;
+    }
+
     /** Sets the function that answers the claim of another member, whose id it receives too. */
     public void testifyBy(BiFunction<String, GroupRequest.Claim, GroupRequest.Testimony> answers) {
         witness = Optional.of(answers);
@@ -197,6 +203,22 @@ public final class AdministeredGroup {
     Promise<GroupRequest> refuse(GroupRequest.Refuse request) {
         requireRunning();
         return logged(request, refusals.apply(request.index()).map(done -> new GroupRequest.RefuseOk()));
+    }
+
+    private SessionAdmin sessions() {
+        requireRunning();
+        if (sessions == null) {
+            throw new RpcError(ErrorCode.NOT_SUPPORTED, "only a Replica can list and end the sessions of its clients");
+        }
+        return sessions;
+    }
+
+    Promise<GroupRequest> listSessions() {
+        return sessions().list().map(GroupRequest.SessionList::new);
+    }
+
+    Promise<GroupRequest> endSession(GroupRequest.EndSession request) {
+        return logged(request, sessions().end(request.session()).map(done -> new GroupRequest.EndSessionOk(request.session())));
     }
 
     Promise<GroupRequest> abortRestore(GroupRequest.AbortRestore request) {

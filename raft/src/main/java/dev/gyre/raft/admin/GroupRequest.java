@@ -78,6 +78,36 @@ public sealed interface GroupRequest extends Envelope {
     @JsonTypeName("raft_refuse_ok")
     record RefuseOk() implements GroupRequest {}
 
+    /** Asks for the open sessions of a group's clients. The reply is a {@link SessionList}. */
+    @Requires(Role.ADMIN)
+    @JsonTypeName("raft_list_sessions")
+    record ListSessions(String group) implements GroupRequest {}
+
+    /** The open sessions of a group. */
+    @JsonTypeName("raft_session_list")
+    record SessionList(List<SessionUse> sessions) implements GroupRequest {}
+
+    /**
+     * The use of one session.
+     *
+     * @param client the name of its principal or a digest of it, or the empty string if it has none
+     * @param commands the highest number of its commands
+     * @param thrown the number of those that the leader has seen refused because they have thrown
+     * @param replyBytes the size of the replies that the group retains for it
+     * @param evictable whether a new session may take its place
+     */
+    record SessionUse(
+            long session, String client, long commands, long thrown, long replyBytes, long idleMillis, boolean evictable) {}
+
+    /** Ends a session, whoever owns it. The reply is an {@link EndSessionOk}. */
+    @Requires(Role.ADMIN)
+    @JsonTypeName("raft_end_session")
+    record EndSession(String group, long session) implements GroupRequest {}
+
+    /** Confirms that a session has ended. */
+    @JsonTypeName("raft_end_session_ok")
+    record EndSessionOk(long session) implements GroupRequest {}
+
     /**
      * Acknowledges a problem with results. The reply is an {@link AcknowledgeOk}.
      *

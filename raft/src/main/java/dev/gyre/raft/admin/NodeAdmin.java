@@ -154,6 +154,10 @@ public final class NodeAdmin {
             case GroupRequest.Refuse refuse ->
                 group(refuse.group(), "raft_refuse", Role.ADMIN, refuse, network)
                         .refuse(refuse);
+            case GroupRequest.ListSessions list ->
+                group(list.group(), "raft_list_sessions", Role.ADMIN, list, network).listSessions();
+            case GroupRequest.EndSession end ->
+                group(end.group(), "raft_end_session", Role.ADMIN, end, network).endSession(end);
             case GroupRequest.Acknowledge acknowledge ->
                 group(acknowledge.group(), "raft_acknowledge", Role.ADMIN, acknowledge, network)
                         .acknowledge(acknowledge);

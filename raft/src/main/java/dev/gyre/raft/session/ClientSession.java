@@ -86,6 +86,11 @@ final class ClientSession {
         return acknowledged;
     }
 
+    /** Returns the highest number that has been answered or acknowledged. */
+    long lastSequence() {
+        return start == end ? acknowledged : sequences[end - 1];
+    }
+
     long answerBytes() {
         return answerBytes;
     }

@@ -436,6 +436,29 @@ public final class Sessions<A> {
     }
 
     /**
+     * The use of an open session.
+     *
+     * @param session its id
+     * @param lastSequence the highest number of a request that has been answered or acknowledged, or 0
+     * @param answerBytes the size of its stored answers
+     * @param lastUsedNanos the session time at which it was last used
+     * @since 0.6.0
+     */
+    public record Usage(long session, long lastSequence, long answerBytes, long lastUsedNanos) {}
+
+    /**
+     * Returns the use of each open session, the longest idle first.
+     *
+     * @since 0.6.0
+     */
+    public List<Usage> usage() {
+        var usage = new ArrayList<Usage>(sessions.size());
+        sessions.forEach((id, session) ->
+                usage.add(new Usage(id, session.lastSequence(), session.answerBytes(), session.lastUsedNanos())));
+        return usage;
+    }
+
+    /**
      * Returns the id of the session that has been idle longest, if any is open.
      *
      * @since 0.3.0

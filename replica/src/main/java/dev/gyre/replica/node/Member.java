@@ -19,6 +19,8 @@ import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.admin.AdministeredGroup;
+import dev.gyre.raft.admin.GroupRequest;
+import dev.gyre.raft.admin.SessionAdmin;
 import dev.gyre.raft.comparison.ComparedMember;
 import dev.gyre.raft.comparison.HashComparison;
 import dev.gyre.raft.engine.Attempt;
@@ -89,6 +91,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
     private final String address;
     private final String group;
     private final MemberSettings settings;
+    private final OwnerNames owners;
     private final JsonProtocol json;
     private final ReplicatedMachine<C, R, S> machine;
     private final RaftService<Entry> raft;
@@ -118,6 +121,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
             NodeContext<ReplicaProtocol, Runnable> node,
             Host host,
             SteadyClock steady,
+            OwnerNames owners,
             String address,
             RaftOptions<Entry> options,
             Program<C, R, S> program,
@@ -127,6 +131,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
             throws IOException {
         this.address = address;
         this.settings = settings;
+        this.owners = owners;
         group = options.group();
         var hooks = SimulationHooks.of(node);
         json = program.codecs().json();
@@ -196,6 +201,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
         watches = new Watches(
                 node, machine, engine, applier, meters.gauge("replica_watches", "Watches that wait at this node."));
         admin.refuseBy(index -> serve(new Wire.Refuse(address, index), Origin.CLIENT));
+        admin.manageSessions(new AdministeredSessions());
         program.codecs().commands().prepare();
         program.codecs().replies().prepare();
     }
@@ -303,6 +309,40 @@ public final class Member<C, R, S extends Machine<C, R>> {
         }
     }
 
+    private final class AdministeredSessions implements SessionAdmin {
+        @Override
+        public Promise<List<GroupRequest.SessionUse>> list() {
+            return serve(new Wire.ListSessions(address), Origin.CLIENT).map(reply -> ((Wire.SessionList) reply).sessions());
+        }
+
+        @Override
+        public Promise<?> end(long session) {
+            return Promises.andThen(engine.readCurrent(() -> machine.isOpen(session)), isOpen -> {
+                if (!isOpen.get()) {
+                    throw new RpcError(ErrorCode.PRECONDITION_FAILED, "the group " + group + " has no open session " + session);
+                }
+                return serve(new Wire.Close(address, session), Origin.CLIENT);
+            });
+        }
+    }
+
+    private Promise<Wire> listSessions() {
+        return engine.readCurrent(machine::openSessions)
+                .map(open -> new Wire.SessionList(open.get().stream().map(this::useOf).toList()));
+    }
+
+    private GroupRequest.SessionUse useOf(ReplicatedMachine.OpenSession open) {
+        var usage = open.usage();
+        return new GroupRequest.SessionUse(
+                usage.session(),
+                owners.nameOf(open.owner()),
+                usage.lastSequence(),
+                throttle.thrownBy(usage.session()),
+                usage.answerBytes(),
+                TimeUnit.NANOSECONDS.toMillis(Math.max(0, clock.timeNanos() - usage.lastUsedNanos())),
+                open.isEvictable());
+    }
+
     private void onRaftEvent(RaftEvent<Entry> event) {
         if (event instanceof RaftEvent.Committed<Entry>(long index, long term, var entry, boolean here)) {
             recovery.delivered(index, entry, here);
@@ -382,6 +422,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
             case Wire.Watch watch -> watches.serve(watch, origin == Origin.LOCAL);
             case Wire.Open open -> leadership.serve(open, mayForward, leader -> leader.open(open));
             case Wire.Close close -> leadership.serve(close, mayForward, leader -> leader.close(close));
+            case Wire.ListSessions list -> leadership.serve(list, mayForward, leader -> listSessions());
             case Wire.Release release -> leadership.released(release);
             case Wire.Step step -> leadership.serve(step, mayForward, leader -> leader.restore(step.control()));
             case Wire.Probe probe -> Promises.ok(recovery.report(settings.version()));
@@ -505,7 +546,8 @@ public final class Member<C, R, S extends Machine<C, R>> {
                     RaftProblem.SESSIONS_FULL.problem(
                             "the group has " + summary.sessions()
                                     + " sessions, so a new client is refused, unless it can evict"
-                                    + " an idle session that nobody relies on. Close clients that are no longer needed, or shorten the session timeout"));
+                                    + " an idle session that nobody relies on. Close clients that are no longer needed, which \"raft-admin sessions idle\" shows,"
+ + " or shorten the session timeout"));
         }
         return problems;
     }

@@ -66,6 +66,7 @@ public final class ReplicaNode {
 
     private final NodeContext<ReplicaProtocol, Runnable> node;
     private final SteadyClock clock;
+    private final OwnerNames owners = new OwnerNames();
     private final Requests requests;
 
     /** The members by their names in requests. A thread that closes their machines reads it after the node has ended. */
@@ -85,7 +86,7 @@ public final class ReplicaNode {
     public ReplicaNode(NodeContext<ReplicaProtocol, Runnable> node) {
         this.node = node;
         clock = new SteadyClock(node);
-        requests = new Requests(node, this::member, this::refusalIfDropped);
+        requests = new Requests(node, this::member, this::refusalIfDropped, owners);
         node.<Wire, Void, Service<Wire, Void>>embed(Wire.class, part -> requests::step);
         node.requireRoles(request -> member(Wire.MAIN).roleOf(request));
     }
@@ -200,7 +201,7 @@ public final class ReplicaNode {
         var storage = MachineStorage.open(program, machineFolder(address), isSimulated);
         try {
             var member = new Member<>(
-                    node, host, clock, address, options, program, storage, settings, this::hasSeveralGroups);
+                    node, host, clock, owners, address, options, program, storage, settings, this::hasSeveralGroups);
             members.put(address, member);
             return member;
         } catch (IOException e) {

@@ -25,6 +25,8 @@ final class Requests {
     private final Function<String, Member<?, ?, ?>> members;
     private final Function<String, Optional<Promise<Wire>>> refusals;
 
+    private final OwnerNames owners;
+
     /** The latest sender. The requests of a connection arrive in runs, which then share one digest. */
     private Principal lastPrincipal = Principal.Anonymous.TRUSTED;
 
@@ -37,7 +39,9 @@ final class Requests {
     Requests(
             NodeContext<ReplicaProtocol, Runnable> node,
             Function<String, Member<?, ?, ?>> members,
-            Function<String, Optional<Promise<Wire>>> refusals) {
+            Function<String, Optional<Promise<Wire>>> refusals,
+            OwnerNames owners) {
+        this.owners = owners;
         this.node = node;
         this.members = members;
         this.refusals = refusals;
@@ -50,7 +54,7 @@ final class Requests {
     private long ownerOf(Network<?> network) {
         var principal = network.principal().orElse(Principal.Anonymous.TRUSTED);
         if (!principal.equals(lastPrincipal)) {
-            lastOwner = Owner.of(principal);
+            lastOwner = owners.register(principal);
             lastPrincipal = principal;
         }
         return lastOwner;

@@ -54,7 +54,7 @@ final class Throttle {
     private final LongSupplier clock;
 
     /** Ordered from the least to the most recently used session. */
-    private final LinkedHashMap<Long, Conduct> sessions = new LinkedHashMap<>(16, 0.75f, true);
+    private final LinkedHashMap<Long, Conduct> sessions = new LinkedHashMap<>();
 
     private long countedIndex;
     private long refusals;
@@ -72,7 +72,10 @@ final class Throttle {
     }
 
     private Conduct conductOf(long session) {
-        return sessions.computeIfAbsent(session, absent -> new Conduct());
+        var known = sessions.get(session);
+        var conduct = known == null ? new Conduct() : known;
+        sessions.putLast(session, conduct);
+        return conduct;
     }
 
     private boolean isPausing() {

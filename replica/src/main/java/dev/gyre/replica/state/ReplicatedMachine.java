@@ -17,6 +17,7 @@ import dev.gyre.raft.engine.StateQuota;
 import dev.gyre.raft.replicated.Growth;
 import dev.gyre.raft.session.SessionOutcome;
 import dev.gyre.raft.session.SessionRequest;
+import dev.gyre.raft.session.Sessions;
 import dev.gyre.replica.Indexed;
 import dev.gyre.replica.Machine;
 import dev.gyre.replica.ReplicaProtocol;
@@ -601,6 +602,22 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
             reporter.threw("a reader of the machine", e);
             throw e;
         }
+    }
+
+    /** An open session, with its {@link Owner} and whether a new session may evict it. */
+    public record OpenSession(Sessions.Usage usage, long owner, boolean isEvictable) {}
+
+    public List<OpenSession> openSessions() {
+        return ledger.sessions().usage().stream()
+                .map(usage -> new OpenSession(
+                        usage,
+                        ledger.owners().getOrDefault(usage.session(), Owner.NONE),
+                        !observesSessions && !ledger.guarantees().isPinned(usage.session())))
+                .toList();
+    }
+
+    public boolean isOpen(long session) {
+        return ledger.sessions().isOpen(session);
     }
 
     /** Returns the reply to a watch, which may have no events. */

@@ -1,5 +1,7 @@
 package dev.gyre.replica.wire;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
@@ -62,7 +64,7 @@ public record JsonProtocol(EntryCodec<?> commands, EntryCodec<?> replies) {
     public static Object unwrap(Wire.InGroup envelope) {
         var json = envelope.request().json().getBytes(StandardCharsets.UTF_8);
         try {
-            var type = TrustedJson.readTree(json).path("type").asText();
+            var type = TrustedJson.read(json, 0, json.length, JsonProtocol::typeIn);
             var keepAlive = PayloadTypes.of(Wire.KeepAlive.class);
             PayloadTypes<?> types = keepAlive.named(type) != null ? keepAlive : PayloadTypes.of(ReplicaProtocol.class);
             return types.read(LogText.truncate(type), json, 0, json.length);
@@ -72,14 +74,37 @@ public record JsonProtocol(EntryCodec<?> commands, EntryCodec<?> replies) {
         }
     }
 
+    /** Returns the field {@code type} of an object, or the empty string. It skips the others, whose tree could fill the heap. */
+    private static String typeIn(JsonParser in) throws IOException {
+        if (in.nextToken() == JsonToken.START_OBJECT) {
+            for (var name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+                if (in.nextToken() == JsonToken.VALUE_STRING && name.equals("type")) {
+                    return in.getText();
+                }
+                in.skipChildren();
+            }
+        }
+        return "";
+    }
+
     /**
      * Serves a request of the public protocol.
      *
-     * @throws RpcError if the message is not a request of a client
+     * @throws RpcError if the message is not a well-formed request of a client
      */
     public Promise<ReplicaProtocol> serve(
             String group, ReplicaProtocol request, Function<Wire.Request, Promise<Wire>> member) {
-        Wire.Request translated = switch (request) {
+        Wire.Request translated;
+        try {
+            translated = translate(group, request);
+        } catch (IllegalArgumentException e) {
+            throw new RpcError(ErrorCode.MALFORMED_REQUEST, String.valueOf(e.getMessage()));
+        }
+        return member.apply(translated).then(reply -> Promise.of(reply.flatMap(this::toPublic)));
+    }
+
+    private Wire.Request translate(String group, ReplicaProtocol request) {
+        return switch (request) {
             case ReplicaProtocol.OpenSession() -> new Wire.Open(group);
             case ReplicaProtocol.CloseSession(long session) -> new Wire.Close(group, session);
             case ReplicaProtocol.Submit(long session, long sequence, long acknowledged, var command) ->
@@ -95,7 +120,6 @@ public record JsonProtocol(EntryCodec<?> commands, EntryCodec<?> replies) {
             case ReplicaProtocol.ProgramVersion() -> new Wire.Probe(group);
             default -> throw new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, not a request");
         };
-        return member.apply(translated).then(reply -> Promise.of(reply.flatMap(this::toPublic)));
     }
 
     private Outcome<ReplicaProtocol> toPublic(Wire reply) {

@@ -8,6 +8,7 @@ import dev.gyre.core.Role;
 import dev.gyre.core.codec.CompactForm;
 import dev.gyre.core.codec.Components;
 import dev.gyre.core.loop.Envelope;
+import dev.gyre.raft.admin.GroupRequest;
 import dev.gyre.raft.engine.Control;
 import dev.gyre.raft.session.SessionRequest;
 import dev.gyre.replica.Encoded;
@@ -127,7 +128,8 @@ public sealed interface Wire extends Envelope {
             var unused = new SessionRequest(session, first, acknowledged);
             if (commands.size() > ReplicaProtocol.WINDOW || first > Long.MAX_VALUE - commands.size()) {
                 throw new IllegalArgumentException(
-                        "a request may have at most " + ReplicaProtocol.WINDOW + " commands, numbered below 2^63");
+                        "a request may have at most " + ReplicaProtocol.WINDOW + " commands, numbered below 2^63 - 1,"
+ + " but has " + commands.size() + " from " + first);
             }
         }
 
@@ -281,6 +283,14 @@ public sealed interface Wire extends Envelope {
     /** The result of a step of a restore. */
     @JsonTypeName("replica_step_ok")
     record StepOk(Control.Result result) implements Wire {}
+
+    /** Passes an operator's request for the open sessions to the leader. The reply is a {@link SessionList}. */
+    @JsonTypeName("replica_list_sessions")
+    record ListSessions(String group) implements Request {}
+
+    /** The open sessions of a group. */
+    @JsonTypeName("replica_session_list")
+    record SessionList(List<GroupRequest.SessionUse> sessions) implements Wire {}
 
     /** Passes an operator's decision to refuse the failed call in an entry to the leader. The reply is a {@link Done}. */
     @JsonTypeName("replica_refuse")

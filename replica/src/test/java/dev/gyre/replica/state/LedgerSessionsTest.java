@@ -48,6 +48,18 @@ class LedgerSessionsTest {
     }
 
     @Test
+    void ledgerThatIsStoredBetweenARefusedCallAndItsDecisionKeepsPostponing() {
+        var ledger = ledger(Format.CURRENT, 1);
+        ledger.counters.isPostponing = true;
+        ledger.counters.lastDecisionIndex = 7;
+
+        var copy = LedgerFormat.decode(LedgerFormat.encode(ledger), SETTINGS);
+
+        assertThat(copy.counters.isPostponing).isTrue();
+        assertThat(copy.counters.lastDecisionIndex).isEqualTo(7);
+    }
+
+    @Test
     void ownersAreInTheStoredLedgerAndInItsChanges() {
         var ledger = ledger(Format.CURRENT, 3);
         ledger.claim(1, 7);
