@@ -103,7 +103,10 @@ public final class AdminCli {
             "refuse INDEX", "skip the command on which a Replica's machine has halted", AdminCommands::refuse, false);
 
     private static final Command SESSIONS = new Command(
-            "sessions [ORDER]", "print a Replica's sessions by commands, thrown, bytes or idle", SessionCommands::list, true);
+            "sessions [ORDER]",
+            "print a Replica's sessions by commands, thrown, bytes or idle",
+            SessionCommands::list,
+            true);
 
     private static final Command END_SESSION = new Command(
             "end-session SESSION", "end a client's session, which releases its locks", SessionCommands::end, false);

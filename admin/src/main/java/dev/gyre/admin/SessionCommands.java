@@ -10,20 +10,21 @@ import java.util.function.ToLongFunction;
 
 /** The commands of {@link AdminCli} that concern the sessions of a {@code Replica}'s clients. */
 final class SessionCommands {
-    private static final String ROW = "%-16s  %12s  %6s  %11s  %8s  %-9s  %s";
-
     private SessionCommands() {}
 
     static void list(Invocation run) {
-        var order = orderOf(run.operands().isEmpty() ? "commands" : run.operands().getFirst());
+        var order =
+                orderOf(run.operands().isEmpty() ? "commands" : run.operands().getFirst());
         GroupRequest reply;
         try (var requests = new Requests(run.cluster().bound())) {
             reply = Requests.withoutEffect(() -> requests.call(
-                    new GroupRequest.ListSessions(requests.group()), run.cluster().timeout()));
+                    new GroupRequest.ListSessions(requests.group()),
+                    run.cluster().timeout()));
         }
-        var sessions = ((GroupRequest.SessionList) reply).sessions().stream()
-                .sorted(Comparator.comparingLong(order).reversed())
-                .toList();
+        var sessions = ((GroupRequest.SessionList) reply)
+                .sessions().stream()
+                        .sorted(Comparator.comparingLong(order).reversed())
+                        .toList();
         if (run.isJson()) {
             printJson(sessions, run);
         } else {
@@ -69,7 +70,7 @@ final class SessionCommands {
     }
 
     private static String row(Object... cells) {
-        return String.format(Locale.ROOT, ROW, cells);
+        return String.format(Locale.ROOT, "%-16s  %12s  %6s  %11s  %8s  %-9s  %s", cells);
     }
 
     static void end(Invocation run) {
@@ -80,7 +81,8 @@ final class SessionCommands {
         }
         try (var requests = new Requests(run.cluster().bound())) {
             var unused = requests.call(
-                    new GroupRequest.EndSession(requests.group(), Long.parseLong(operand)), run.cluster().timeout());
+                    new GroupRequest.EndSession(requests.group(), Long.parseLong(operand)),
+                    run.cluster().timeout());
         }
         run.print("ended session " + operand);
     }

@@ -377,19 +377,22 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
     }
 
     /** Ends a read at its deadline, which a single attempt may outlast. */
-    private <T extends @Nullable Object> Promise<Attempt<Indexed<T>>> readInTime(Function<? super S, ? extends T> reader) {
+    private <T extends @Nullable Object> Promise<Attempt<Indexed<T>>> readInTime(
+            Function<? super S, ? extends T> reader) {
         var timeout = ClientCore.DEFAULT_TIMEOUT;
         return this.<T>readUntil(service.node().nowNanos() + timeout.toNanos(), reader)
                 .withTimeout(service.node(), timeout)
                 .then(outcome -> outcome instanceof Outcome.Unknown
-                        ? Promises.unavailable(whyNotRead().prefixed("the machine was not read within " + timeout + ": "))
+                        ? Promises.unavailable(
+                                whyNotRead().prefixed("the machine was not read within " + timeout + ": "))
                         : Promise.of(outcome));
     }
 
     private Problem whyNotRead() {
         return readiness().obstacles().stream()
                 .findFirst()
-                .orElseGet(() -> RaftProblem.GROUP_BUSY.problem("it is still busy with earlier calls, or with this reader"));
+                .orElseGet(() ->
+                        RaftProblem.GROUP_BUSY.problem("it is still busy with earlier calls, or with this reader"));
     }
 
     private <T extends @Nullable Object> Promise<Attempt<Indexed<T>>> readUntil(

@@ -71,7 +71,8 @@ class CarelessClientTest {
         }
 
         @Override
-        public void sessionEnded(long session, Context<Long, Long> context) {} // makes clients keep their sessions alive
+        public void sessionEnded(
+                long session, Context<Long, Long> context) {} // makes clients keep their sessions alive
 
         @Override
         public Optional<Position> lastCommit() {
@@ -171,7 +172,9 @@ class CarelessClientTest {
     }
 
     private static Promise<List<Outcome<Long>>> burst(NodeClient<Long, Long> client, int count) {
-        return Promise.all(LongStream.range(0, count).mapToObj(i -> client.submit(BAD)).toList())
+        return Promise.all(LongStream.range(0, count)
+                        .mapToObj(i -> client.submit(BAD))
+                        .toList())
                 .map(outcomes -> {
                     assertThat(outcomes).noneMatch(Outcome.Ok.class::isInstance);
                     return outcomes;

@@ -212,8 +212,9 @@ class MistakeTest {
     }
 
     private static Promise<List<Outcome<Long>>> submit(NodeClient<Long, Long> client, int count, long amount) {
-        return Promise.all(
-                Collections.nCopies(count, amount).stream().map(each -> client.submit(each, Duration.ofMinutes(2))).toList());
+        return Promise.all(Collections.nCopies(count, amount).stream()
+                .map(each -> client.submit(each, Duration.ofMinutes(2)))
+                .toList());
     }
 
     @ParameterizedTest
@@ -306,13 +307,18 @@ class MistakeTest {
     void onlyTheCurrentFormatPostponesABurstAndHasTrials(boolean isCurrent) {
         var replicas = new ArrayList<ReplicaService<?, ?, ?>>();
         var spec = adder(() -> {});
-        LongSupplier lastIndex = () -> replicas.stream().mapToLong(replica -> replica.raft().status().appliedIndex()).max().orElseThrow();
+        LongSupplier lastIndex = () -> replicas.stream()
+                .mapToLong(replica -> replica.raft().status().appliedIndex())
+                .max()
+                .orElseThrow();
         Script.runThrowing(1, node -> Script.kept(new ReplicaService<>(node, spec), replicas), script -> {
             var client = script.client(spec);
             var before = new AtomicLong();
             script.inject(isCurrent ? new Fault.HealLinks() : new Fault.Crash("n2"));
             script.get(() -> submit(client, 6, -1), replies -> replies.forEach(Script::definiteError));
-            script.then(() -> assertThat(script.sent(Wire.Answers.class).toString().contains("commands-throttled")).isEqualTo(isCurrent));
+            script.then(
+                    () -> assertThat(script.sent(Wire.Answers.class).toString().contains("commands-throttled"))
+                            .isEqualTo(isCurrent));
             script.pause(Duration.ofSeconds(8));
             script.then(() -> before.set(lastIndex.getAsLong()));
             script.expect(() -> client.submit(1L), 1L);
@@ -353,7 +359,8 @@ class MistakeTest {
 
     @Test
     void commandThatHasPassedItsTrialIsRefusedOnlyByAnOperator() {
-        var simulation = Simulation.<ReplicaProtocol, Runnable>of(ReplicaProtocol.class, node -> new ReplicaService<>(node, programOf(node.nodeId())));
+        var simulation = Simulation.<ReplicaProtocol, Runnable>of(
+                ReplicaProtocol.class, node -> new ReplicaService<>(node, programOf(node.nodeId())));
         Script.runThrowing(1, simulation.earlySnapshots(false), script -> {
             var client = script.client(SPEC);
             script.pause(Duration.ofSeconds(3));

@@ -196,21 +196,32 @@ class OperationTest {
             var holder = new CompletableFuture<Long>();
             careless.onSessionState((state, session) -> holder.complete(session));
             careless.submit(new Registry.Claim("lock")).join();
-            assertThat(NetCluster.errorOf(careless.submit(new Registry.PutAndThrow("a"))).code()).isEqualTo(ErrorCode.ABORT);
-            IntStream.range(0, 5).forEach(i -> busy.submit(new Registry.Put("a", "" + i)).join());
+            assertThat(NetCluster.errorOf(careless.submit(new Registry.PutAndThrow("a")))
+                            .code())
+                    .isEqualTo(ErrorCode.ABORT);
+            IntStream.range(0, 5)
+                    .forEach(i -> busy.submit(new Registry.Put("a", "" + i)).join());
             var follower = cluster.address(cluster.follower()).toString();
 
-            var listed = Json.MAPPER.readTree(admin(cluster, "sessions", "--json", "--at", follower).substring("0: ".length()));
+            var listed = Json.MAPPER.readTree(
+                    admin(cluster, "sessions", "--json", "--at", follower).substring("0: ".length()));
             assertThat(listed.findValuesAsText("commands")).containsExactly("5", "2");
             assertThat(listed.findValuesAsText("thrown")).containsExactly("0", "1");
             assertThat(listed.findValuesAsText("evictable")).containsOnly("false");
             assertThat(listed.findValuesAsText("reply_bytes")).hasSize(2).doesNotContain("0");
-            assertThat(admin(cluster, "sessions", "thrown").lines()).hasSize(3).element(1).asString().startsWith(holder.join() + " ");
+            assertThat(admin(cluster, "sessions", "thrown").lines())
+                    .hasSize(3)
+                    .element(1)
+                    .asString()
+                    .startsWith(holder.join() + " ");
             assertThat(admin(cluster, "sessions", "size")).startsWith("2").contains("ORDER must be");
 
-            assertThat(admin(cluster, "end-session", "" + holder.join(), "--at", follower)).startsWith("0");
+            assertThat(admin(cluster, "end-session", "" + holder.join(), "--at", follower))
+                    .startsWith("0");
             assertThat(busy.query(new Registry.Get("lock")).join()).isEmpty();
-            assertThat(admin(cluster, "end-session", "" + holder.join())).startsWith("1").contains("no open session");
+            assertThat(admin(cluster, "end-session", "" + holder.join()))
+                    .startsWith("1")
+                    .contains("no open session");
             assertThat(admin(cluster, "end-session", "all")).startsWith("2");
             assertThat(careless.submit(new Registry.Claim("lock")).join()).isEmpty();
         }
@@ -219,19 +230,36 @@ class OperationTest {
     @Test
     @EveryCommit
     void operatorSeesWhoseSessionItIsAndEndsItInAFurtherGroup() throws IOException {
-        var tokens = Files.writeString(folder.resolve("tokens"), "ann write the-token-of-ann\nroot admin the-token-of-root\n");
+        var tokens = Files.writeString(
+                folder.resolve("tokens"), "ann write the-token-of-ann\nroot admin the-token-of-root\n");
         var ann = Files.writeString(folder.resolve("ann"), "the-token-of-ann").toString();
-        var root = Files.writeString(folder.resolve("root"), "the-token-of-root").toString();
+        var root =
+                Files.writeString(folder.resolve("root"), "the-token-of-root").toString();
         try (var cluster = new NetCluster<Bank.Command, Bank.Reply, Bank>(folder, 1)) {
-            var names = cluster.start("n0", NetOptions.DEFAULT.withAuthTokens(tokens), BANK).addGroup("names", Registry.SPEC);
-            var asAnn = Cluster.at(cluster.addresses()).withGroup("names").withCredentials(ClientCredentials.NONE.withToken("the-token-of-ann"));
+            var names = cluster.start("n0", NetOptions.DEFAULT.withAuthTokens(tokens), BANK)
+                    .addGroup("names", Registry.SPEC);
+            var asAnn = Cluster.at(cluster.addresses())
+                    .withGroup("names")
+                    .withCredentials(ClientCredentials.NONE.withToken("the-token-of-ann"));
             try (var client = ReplicaClient.connect(asAnn, Registry.SPEC)) {
                 client.submit(new Registry.Claim("lock")).join();
 
-                assertThat(admin(cluster, "sessions", "--group", "names", "--token-file", ann)).startsWith("1");
-                var row = admin(cluster, "sessions", "--group", "names", "--token-file", root).lines().toList().getLast();
+                assertThat(admin(cluster, "sessions", "--group", "names", "--token-file", ann))
+                        .startsWith("1");
+                var row = admin(cluster, "sessions", "--group", "names", "--token-file", root)
+                        .lines()
+                        .toList()
+                        .getLast();
                 assertThat(row).endsWith(" ann");
-                assertThat(admin(cluster, "end-session", row.split(" ", -1)[0], "--group", "names", "--token-file", root)).startsWith("0");
+                assertThat(admin(
+                                cluster,
+                                "end-session",
+                                row.split(" ", -1)[0],
+                                "--group",
+                                "names",
+                                "--token-file",
+                                root))
+                        .startsWith("0");
                 assertThat(names.query(new Registry.Get("lock")).join()).isEmpty();
             }
         }
@@ -241,12 +269,16 @@ class OperationTest {
     @Slow
     void readWithoutALeaderSaysSoAlthoughAnAttemptOutlastsItsDeadline() {
         var peers = new NetCluster<>(folder, 3).settings("n0").peers();
-        var settings = NetSettings.fromCommandLine("--node=n0", "--listen=localhost:0", "--cluster-state=new", "--raft-request-timeout=20s");
+        var settings = NetSettings.fromCommandLine(
+                "--node=n0", "--listen=localhost:0", "--cluster-state=new", "--raft-request-timeout=20s");
         try (var replica = Replica.start(settings.withPeers(peers).dataIn(folder), BANK)) {
             var error = NetCluster.errorOf(replica.read(bank -> true));
 
             assertThat(error.code()).isEqualTo(ErrorCode.TEMPORARILY_UNAVAILABLE);
-            assertThat(error.problem().code()).isIn(replica.readiness().obstacles().stream().map(Problem::code).toList());
+            assertThat(error.problem().code())
+                    .isIn(replica.readiness().obstacles().stream()
+                            .map(Problem::code)
+                            .toList());
         }
     }
 

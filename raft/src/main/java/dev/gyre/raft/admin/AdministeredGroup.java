@@ -218,7 +218,9 @@ public final class AdministeredGroup {
     }
 
     Promise<GroupRequest> endSession(GroupRequest.EndSession request) {
-        return logged(request, sessions().end(request.session()).map(done -> new GroupRequest.EndSessionOk(request.session())));
+        return logged(
+                request,
+                sessions().end(request.session()).map(done -> new GroupRequest.EndSessionOk(request.session())));
     }
 
     Promise<GroupRequest> abortRestore(GroupRequest.AbortRestore request) {

@@ -97,7 +97,13 @@ public sealed interface GroupRequest extends Envelope {
      * @param evictable whether a new session may take its place
      */
     record SessionUse(
-            long session, String client, long commands, long thrown, long replyBytes, long idleMillis, boolean evictable) {}
+            long session,
+            String client,
+            long commands,
+            long thrown,
+            long replyBytes,
+            long idleMillis,
+            boolean evictable) {}
 
     /** Ends a session, whoever owns it. The reply is an {@link EndSessionOk}. */
     @Requires(Role.ADMIN)

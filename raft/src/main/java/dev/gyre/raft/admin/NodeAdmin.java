@@ -155,7 +155,8 @@ public final class NodeAdmin {
                 group(refuse.group(), "raft_refuse", Role.ADMIN, refuse, network)
                         .refuse(refuse);
             case GroupRequest.ListSessions list ->
-                group(list.group(), "raft_list_sessions", Role.ADMIN, list, network).listSessions();
+                group(list.group(), "raft_list_sessions", Role.ADMIN, list, network)
+                        .listSessions();
             case GroupRequest.EndSession end ->
                 group(end.group(), "raft_end_session", Role.ADMIN, end, network).endSession(end);
             case GroupRequest.Acknowledge acknowledge ->

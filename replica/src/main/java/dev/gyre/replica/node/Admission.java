@@ -154,8 +154,10 @@ final class Admission<C> {
         if (admitted == batch.size()) {
             return submitAll(batch, leader);
         }
-        var held = Answer.Rejected.by(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, throttle.refusal(request.session())));
-        // Even without commands, the request keeps its session alive. An empty one that is not ordered would also pin it.
+        var held = Answer.Rejected.by(
+                new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, throttle.refusal(request.session())));
+        // Even without commands, the request keeps its session alive. An empty one that is not ordered would also pin
+        // it.
         var front = new Wire.Submit(
                 request.group(),
                 request.session(),

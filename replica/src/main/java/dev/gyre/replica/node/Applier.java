@@ -119,9 +119,14 @@ final class Applier {
             if (here) {
                 engine.replies().flush();
             }
-            throttle.applied(index, entry.operation(), result.get().answer(), result.get().summary().sessions());
+            throttle.applied(
+                    index,
+                    entry.operation(),
+                    result.get().answer(),
+                    result.get().summary().sessions());
             changed(result.get().summary());
-            answer.complete(result.get().summary().failure().isEmpty() ? result.get().answer() : skipped());
+            answer.complete(
+                    result.get().summary().failure().isEmpty() ? result.get().answer() : skipped());
         });
     }
 
@@ -140,6 +145,7 @@ final class Applier {
 
     private void changed(Summary latest) {
         summary = latest;
+        throttle.ledWith(latest.fencingToken());
         if (!hasEvents && latest.eventBytes() > 0) {
             hasEvents = true;
             engine.budgetEvents(this::limitEvents);

@@ -183,7 +183,8 @@ public final class Member<C, R, S extends Machine<C, R>> {
         inspector.hosts("state(" + group + ")", () -> isStopped ? Optional.empty() : storage.inspectable());
         var reporter = new ExceptionReporter(inspector);
         machine.reportTo(reporter, rollsBack, node.monitoring());
-        recovery = new Recovery(node, raft, engine, machine, applier, members, leadership, throttle, group, address, rollsBack);
+        recovery = new Recovery(
+                node, raft, engine, machine, applier, members, leadership, throttle, group, address, rollsBack);
         var traits = new ComparedMember.Traits(program.version(), storage.shape(), storage.hasCanonicalHash());
         hashes = new HashComparison(raft, admin, engine, new Compared(), traits);
         applier.onChange(hashes::scheduleBatch);
@@ -312,14 +313,16 @@ public final class Member<C, R, S extends Machine<C, R>> {
     private final class AdministeredSessions implements SessionAdmin {
         @Override
         public Promise<List<GroupRequest.SessionUse>> list() {
-            return serve(new Wire.ListSessions(address), Origin.CLIENT).map(reply -> ((Wire.SessionList) reply).sessions());
+            return serve(new Wire.ListSessions(address), Origin.CLIENT)
+                    .map(reply -> ((Wire.SessionList) reply).sessions());
         }
 
         @Override
         public Promise<?> end(long session) {
             return Promises.andThen(engine.readCurrent(() -> machine.isOpen(session)), isOpen -> {
                 if (!isOpen.get()) {
-                    throw new RpcError(ErrorCode.PRECONDITION_FAILED, "the group " + group + " has no open session " + session);
+                    throw new RpcError(
+                            ErrorCode.PRECONDITION_FAILED, "the group " + group + " has no open session " + session);
                 }
                 return serve(new Wire.Close(address, session), Origin.CLIENT);
             });
@@ -328,7 +331,8 @@ public final class Member<C, R, S extends Machine<C, R>> {
 
     private Promise<Wire> listSessions() {
         return engine.readCurrent(machine::openSessions)
-                .map(open -> new Wire.SessionList(open.get().stream().map(this::useOf).toList()));
+                .map(open -> new Wire.SessionList(
+                        open.get().stream().map(this::useOf).toList()));
     }
 
     private GroupRequest.SessionUse useOf(ReplicatedMachine.OpenSession open) {
@@ -542,12 +546,10 @@ public final class Member<C, R, S extends Machine<C, R>> {
         problems.addAll(hashes.problems());
         leadership.problem().ifPresent(problems::add);
         if (summary.freeSessions() <= 0) {
-            problems.add(
-                    RaftProblem.SESSIONS_FULL.problem(
-                            "the group has " + summary.sessions()
-                                    + " sessions, so a new client is refused, unless it can evict"
-                                    + " an idle session that nobody relies on. Close clients that are no longer needed, which \"raft-admin sessions idle\" shows,"
- + " or shorten the session timeout"));
+            problems.add(RaftProblem.SESSIONS_FULL.problem("the group has " + summary.sessions()
+                    + " sessions, so a new client is refused, unless it can evict"
+                    + " an idle session that nobody relies on. Close clients that are no longer needed, which \"raft-admin sessions idle\" shows,"
+                    + " or shorten the session timeout"));
         }
         return problems;
     }

@@ -121,7 +121,8 @@ final class Members {
     private Promise<Census> census(boolean waitsForSilent) {
         var others = others();
         silentSinceNanos.values().removeIf(sinceNanos -> node.nowNanos() - sinceNanos > SILENCE_NANOS);
-        var answers = others.stream().map(member -> probe(member, waitsForSilent)).toList();
+        var answers =
+                others.stream().map(member -> probe(member, waitsForSilent)).toList();
         return Promise.all(answers).map(outcomes -> {
             var reports = new TreeMap<String, Wire.Report>();
             var outdated = new ArrayList<String>();

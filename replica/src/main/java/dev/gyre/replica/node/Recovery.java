@@ -77,9 +77,6 @@ final class Recovery {
     /** The followers halt within a round trip after the leader, so the first questions follow each other quickly. */
     private static final Duration FIRST_RETRY_DELAY = Duration.ofMillis(5);
 
-    /** A decision that takes longer has waited for a majority or an operator, which is not the fault of a client. */
-    private static final long MAX_DECISION_NANOS = Duration.ofSeconds(1).toNanos();
-
     private static final Duration MAX_REOPEN_DELAY = Duration.ofSeconds(5);
 
     /** A member that cannot store its state keeps the whole log in memory, which its node's other groups need. */
@@ -476,9 +473,10 @@ final class Recovery {
     private Promise<Wire> propose(Failure cause, long term) {
         // The reason goes to the command's client or, if there is none, into a finding that all readers see.
         var reason = cause.isUnattended() ? cause.summary() : cause.description();
-        boolean postpones = term != 0 && cause.command().isPresent() && applier.summary().uses(Format.POSTPONING_REFUSALS);
-        var decision =
-                new Entry.Refuse(cause.call(), "the group has refused the command, because " + reason, List.of(), postpones);
+        boolean postpones =
+                term != 0 && cause.command().isPresent() && applier.summary().uses(Format.POSTPONING_REFUSALS);
+        var decision = new Entry.Refuse(
+                cause.call(), "the group has refused the command, because " + reason, List.of(), postpones);
         return raft.submit(new Entry(true, 0, term, 0, 0, decision)).map(index -> new Wire.Done());
     }
 
@@ -489,9 +487,9 @@ final class Recovery {
             return;
         }
         rollbackCounter.accept(1);
-        long sinceNanos = node.nowNanos() - Math.min(node.nowNanos() - haltedNanos, MAX_DECISION_NANOS);
         failure.filter(cause -> cause.call().equals(decision.call()))
-                .ifPresent(cause -> cause.command().ifPresent(request -> throttle.refused(request, cause.summary(), sinceNanos)));
+                .ifPresent(cause ->
+                        cause.command().ifPresent(request -> throttle.refused(request, cause.summary(), haltedNanos)));
         long command = applier.summary().index();
         if (command - savedCommand > engine.storingBytes() / STATE_BYTES_PER_COMMAND) {
             savedCommand = command;

@@ -29,6 +29,9 @@ final class Throttle {
     /** Leaves rollbacks a fifth of the time. Clients lose about as much again, until they retry. */
     private static final int PAUSE_PER_OUTAGE = 4;
 
+    /** A decision or a new leadership that takes longer has waited for a majority or an operator, which no client pays for. */
+    private static final long MAX_COMMIT_NANOS = Duration.ofSeconds(1).toNanos();
+
     private static final int HAS_THROWN = -1;
 
     /** A session of this rank is never held back, because the mistakes of its peers would otherwise starve it. */
@@ -61,6 +64,8 @@ final class Throttle {
     private int requiredRank = HAS_THROWN;
     private boolean isInOutage;
     private long outageStartNanos;
+    private long replayedNanos;
+    private long fencingToken;
     private long pauseEndNanos;
     private long findingEndNanos;
     private String lastCause = "";
@@ -86,9 +91,11 @@ final class Throttle {
      * Takes note that the group has refused a command, and begins to roll back.
      *
      * @param cause what has happened, as a clause that every reader may see
-     * @param sinceNanos the time since which the group has not served
+     * @param haltedNanos the time at which the machine has halted
      */
-    void refused(SessionRequest command, String cause, long sinceNanos) {
+    void refused(SessionRequest command, String cause, long haltedNanos) {
+        replayedNanos = clock.getAsLong();
+        long sinceNanos = replayedNanos - Math.min(replayedNanos - haltedNanos, MAX_COMMIT_NANOS);
         var conduct = conductOf(command.session());
         if (!isInOutage) {
             outageStartNanos = sinceNanos;
@@ -122,8 +129,8 @@ final class Throttle {
             }
         } else if (operation instanceof Entry.Close close && reply instanceof Wire.Done) {
             sessions.remove(close.session());
-        } else if (operation instanceof Entry.Lead && isInOutage) {
-            endOutage();
+        } else if (operation instanceof Entry.Refuse) {
+            replayedNanos = clock.getAsLong();
         }
         while (sessions.size() > 2 * openSessions) { // the surplus stands for sessions that have expired
             sessions.pollFirstEntry();
@@ -137,9 +144,18 @@ final class Throttle {
         }
     }
 
+    /** Takes note of the fencing token in the state. A new one ends an outage, even if it has come with a snapshot. */
+    void ledWith(long token) {
+        if (token > fencingToken && isInOutage) {
+            endOutage();
+        }
+        fencingToken = Math.max(fencingToken, token);
+    }
+
     private void endOutage() {
         long now = clock.getAsLong();
-        long earnedNanos = PAUSE_PER_OUTAGE * (now - outageStartNanos);
+        long outageNanos = replayedNanos - outageStartNanos + Math.min(now - replayedNanos, MAX_COMMIT_NANOS);
+        long earnedNanos = PAUSE_PER_OUTAGE * outageNanos;
         long leftNanos = Math.min(pauseEndNanos - outageStartNanos, MAX_EARLIER_PAUSES_NANOS + 2 * earnedNanos);
         pauseEndNanos = now + leftNanos + earnedNanos;
         isInOutage = false;

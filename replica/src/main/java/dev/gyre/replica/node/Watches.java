@@ -59,7 +59,8 @@ final class Watches {
         if (watch.after().getAsLong() < 0) {
             return Promise.of(Outcome.of(new RpcError(
                     ErrorCode.MALFORMED_REQUEST,
-                    "the index after which a watch begins must not be negative, but was " + watch.after().getAsLong())));
+                    "the index after which a watch begins must not be negative, but was "
+                            + watch.after().getAsLong())));
         }
         if (openCount >= MAX_WAITING) {
             return Promises.unavailable(RaftProblem.GROUP_BUSY.problem(MAX_WAITING + " watches are already waiting"));

@@ -260,7 +260,7 @@ public final class EntryFormat implements EntryCodec<Entry> {
                         Call.read(in),
                         Binary.readText(in),
                         in.hasRemaining() ? Binary.readList(Suspect::read, in) : List.of(),
- tag == 'Q');
+                        tag == 'Q');
             default ->
                 throw new IllegalArgumentException("an entry has the unknown operation " + tag + ": upgrade Gyre");
         };

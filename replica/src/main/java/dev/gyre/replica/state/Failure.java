@@ -17,7 +17,13 @@ import java.util.Optional;
  * @param isUnattended whether the call is a timer or the end of a session, of whose refusal no client would learn
  * @param command the session and the number of the command, if the call is that of a client
  */
-public record Failure(Call call, String description, String summary, Optional<Throwable> cause, boolean isUnattended, Optional<SessionRequest> command) {
+public record Failure(
+        Call call,
+        String description,
+        String summary,
+        Optional<Throwable> cause,
+        boolean isUnattended,
+        Optional<SessionRequest> command) {
     /** Makes the description safe to show, and small enough for the entry that refuses the call. */
     public Failure {
         description = LogText.line(description);

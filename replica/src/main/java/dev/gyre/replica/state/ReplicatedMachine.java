@@ -360,7 +360,9 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
         if (count == 0 && !batch.isOrdered()) { // a keep_alive. The Java client also sends empty requests as probes.
             ledger.pin(first.session());
         }
-        if (count == 0 || ledger.counters.isPostponing || (batch.isOrdered() && ledger.sessions().isAhead(first))) {
+        if (count == 0
+                || ledger.counters.isPostponing
+                || (batch.isOrdered() && ledger.sessions().isAhead(first))) {
             return ledger.keepAlive(first.session())
                     ? Collections.nCopies(count, new Answer.Postponed(false))
                     : List.of(new Answer.Expired());

@@ -127,9 +127,8 @@ public sealed interface Wire extends Envelope {
         public Submit {
             var unused = new SessionRequest(session, first, acknowledged);
             if (commands.size() > ReplicaProtocol.WINDOW || first > Long.MAX_VALUE - commands.size()) {
-                throw new IllegalArgumentException(
-                        "a request may have at most " + ReplicaProtocol.WINDOW + " commands, numbered below 2^63 - 1,"
- + " but has " + commands.size() + " from " + first);
+                throw new IllegalArgumentException("a request may have at most " + ReplicaProtocol.WINDOW
+                        + " commands, numbered below 2^63 - 1," + " but has " + commands.size() + " from " + first);
             }
         }
 
