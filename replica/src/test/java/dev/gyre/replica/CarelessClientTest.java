@@ -160,7 +160,7 @@ class CarelessClientTest {
                     usual.submit(0L).then(done -> burst(usual, 1)).whenDone(done -> later(script, PACE, again));
                 case NEW_SESSION_FOR_EACH_BURST -> {
                     var unused = burst(script.client(SPEC), 10);
-                    later(script, rollback.multipliedBy(3), again);
+                    later(script, rollback.multipliedBy(3).plusMillis(200), again);
                 }
                 case NEW_SESSIONS_THAT_BEGIN_WELL -> {
                     var client = script.client(SPEC);

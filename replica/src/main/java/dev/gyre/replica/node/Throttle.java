@@ -97,7 +97,11 @@ final class Throttle {
         replayedNanos = clock.getAsLong();
         long sinceNanos = replayedNanos - Math.min(replayedNanos - haltedNanos, MAX_COMMIT_NANOS);
         var conduct = conductOf(command.session());
-        if (!isInOutage) {
+        if (isInOutage) {
+            // The replay has ended at this command. Neither the outage nor the pause counts a long wait for the decision.
+            outageStartNanos += sinceNanos - haltedNanos;
+            pauseEndNanos += sinceNanos - haltedNanos;
+        } else {
             outageStartNanos = sinceNanos;
         }
         if (isInOutage || sinceNanos - pauseEndNanos < 0) {

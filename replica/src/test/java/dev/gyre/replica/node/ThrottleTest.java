@@ -81,6 +81,19 @@ class ThrottleTest {
     }
 
     @Test
+    void waitForALaterDecisionOfOneOutageIsNotChargedEither() {
+        var command = new SessionRequest(1, THROWN_SEQUENCE, 0);
+        throttle.refused(command, "it has thrown", nowNanos);
+        long haltedNanos = nowNanos;
+        nowNanos += Duration.ofHours(1).toNanos();
+        throttle.refused(command, "it has thrown", haltedNanos);
+        throttle.ledWith(1);
+        assertThat(isServed(1)).isFalse();
+        nowNanos += Duration.ofSeconds(4).toNanos();
+        assertThat(isServed(1)).isTrue();
+    }
+
+    @Test
     void sessionThatIsHeldBackStillGetsItsStoredAnswers() {
         rollBack(1, 1);
         assertThat(admitted(1, THROWN_SEQUENCE - 2, 10, true)).isEqualTo(3);
