@@ -98,7 +98,8 @@ final class Throttle {
         long sinceNanos = replayedNanos - Math.min(replayedNanos - haltedNanos, MAX_COMMIT_NANOS);
         var conduct = conductOf(command.session());
         if (isInOutage) {
-            // The replay has ended at this command. Neither the outage nor the pause counts a long wait for the decision.
+            // The replay has ended at this command. Neither the outage nor the pause counts a long wait for the
+            // decision.
             outageStartNanos += sinceNanos - haltedNanos;
             pauseEndNanos += sinceNanos - haltedNanos;
         } else {
