@@ -19,6 +19,8 @@ import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.admin.AdministeredGroup;
+import dev.gyre.raft.admin.GroupRequest;
+import dev.gyre.raft.admin.SessionAdmin;
 import dev.gyre.raft.comparison.ComparedMember;
 import dev.gyre.raft.comparison.HashComparison;
 import dev.gyre.raft.engine.Attempt;
@@ -89,6 +91,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
     private final String address;
     private final String group;
     private final MemberSettings settings;
+    private final OwnerNames owners;
     private final JsonProtocol json;
     private final ReplicatedMachine<C, R, S> machine;
     private final RaftService<Entry> raft;
@@ -96,6 +99,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
     private final Engine engine;
     private final Meters meters;
     private final GroupClock clock;
+    private final Throttle throttle;
     private final Applier applier;
     private final HashComparison hashes;
     private final Leadership leadership;
@@ -117,6 +121,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
             NodeContext<ReplicaProtocol, Runnable> node,
             Host host,
             SteadyClock steady,
+            OwnerNames owners,
             String address,
             RaftOptions<Entry> options,
             Program<C, R, S> program,
@@ -126,6 +131,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
             throws IOException {
         this.address = address;
         this.settings = settings;
+        this.owners = owners;
         group = options.group();
         var hooks = SimulationHooks.of(node);
         json = program.codecs().json();
@@ -152,7 +158,8 @@ public final class Member<C, R, S extends Machine<C, R>> {
 
         // Other versions of the program may represent the same state differently.
         var name = "the machine of " + group + " in version " + program.version();
-        applier = new Applier(raft, engine, storage, quota, hooks, name);
+        throttle = new Throttle(node::nowNanos);
+        applier = new Applier(raft, engine, storage, quota, throttle, hooks, name);
         members = new Members(node, raft, address);
         // Drawn once, because the first entry of an attempt to lead may still be committed after a second attempt.
         long newGroup = node.random().nextLong(1, 1L << 53);
@@ -176,7 +183,8 @@ public final class Member<C, R, S extends Machine<C, R>> {
         inspector.hosts("state(" + group + ")", () -> isStopped ? Optional.empty() : storage.inspectable());
         var reporter = new ExceptionReporter(inspector);
         machine.reportTo(reporter, rollsBack, node.monitoring());
-        recovery = new Recovery(node, raft, engine, machine, applier, members, leadership, group, address, rollsBack);
+        recovery = new Recovery(
+                node, raft, engine, machine, applier, members, leadership, throttle, group, address, rollsBack);
         var traits = new ComparedMember.Traits(program.version(), storage.shape(), storage.hasCanonicalHash());
         hashes = new HashComparison(raft, admin, engine, new Compared(), traits);
         applier.onChange(hashes::scheduleBatch);
@@ -187,12 +195,14 @@ public final class Member<C, R, S extends Machine<C, R>> {
                 engine,
                 quota,
                 applier,
+                throttle,
                 reporter,
                 raft.internals().programs());
         queries = new QueryRunner(node, engine, members, machine.guard().movesQueries());
         watches = new Watches(
                 node, machine, engine, applier, meters.gauge("replica_watches", "Watches that wait at this node."));
         admin.refuseBy(index -> serve(new Wire.Refuse(address, index), Origin.CLIENT));
+        admin.manageSessions(new AdministeredSessions());
         program.codecs().commands().prepare();
         program.codecs().replies().prepare();
     }
@@ -300,6 +310,43 @@ public final class Member<C, R, S extends Machine<C, R>> {
         }
     }
 
+    private final class AdministeredSessions implements SessionAdmin {
+        @Override
+        public Promise<List<GroupRequest.SessionUse>> list() {
+            return serve(new Wire.ListSessions(address), Origin.CLIENT)
+                    .map(reply -> ((Wire.SessionList) reply).sessions());
+        }
+
+        @Override
+        public Promise<?> end(long session) {
+            return Promises.andThen(engine.readCurrent(() -> machine.isOpen(session)), isOpen -> {
+                if (!isOpen.get()) {
+                    throw new RpcError(
+                            ErrorCode.PRECONDITION_FAILED, "the group " + group + " has no open session " + session);
+                }
+                return serve(new Wire.Close(address, session), Origin.CLIENT);
+            });
+        }
+    }
+
+    private Promise<Wire> listSessions() {
+        return engine.readCurrent(machine::openSessions)
+                .map(open -> new Wire.SessionList(
+                        open.get().stream().map(this::useOf).toList()));
+    }
+
+    private GroupRequest.SessionUse useOf(ReplicatedMachine.OpenSession open) {
+        var usage = open.usage();
+        return new GroupRequest.SessionUse(
+                usage.session(),
+                owners.nameOf(open.owner()),
+                usage.lastSequence(),
+                throttle.thrownBy(usage.session()),
+                usage.answerBytes(),
+                TimeUnit.NANOSECONDS.toMillis(Math.max(0, clock.timeNanos() - usage.lastUsedNanos())),
+                open.isEvictable());
+    }
+
     private void onRaftEvent(RaftEvent<Entry> event) {
         if (event instanceof RaftEvent.Committed<Entry>(long index, long term, var entry, boolean here)) {
             recovery.delivered(index, entry, here);
@@ -379,6 +426,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
             case Wire.Watch watch -> watches.serve(watch, origin == Origin.LOCAL);
             case Wire.Open open -> leadership.serve(open, mayForward, leader -> leader.open(open));
             case Wire.Close close -> leadership.serve(close, mayForward, leader -> leader.close(close));
+            case Wire.ListSessions list -> leadership.serve(list, mayForward, leader -> listSessions());
             case Wire.Release release -> leadership.released(release);
             case Wire.Step step -> leadership.serve(step, mayForward, leader -> leader.restore(step.control()));
             case Wire.Probe probe -> Promises.ok(recovery.report(settings.version()));
@@ -492,16 +540,16 @@ public final class Member<C, R, S extends Machine<C, R>> {
         var summary = applier.summary();
         var problems = new ArrayList<Problem>();
         recovery.problem().ifPresent(problems::add);
+        throttle.problem().ifPresent(problems::add);
         engine.refusal().filter(reason -> summary.logIndex() > 0).ifPresent(problems::add);
         problems.addAll(engine.problems());
         problems.addAll(hashes.problems());
         leadership.problem().ifPresent(problems::add);
         if (summary.freeSessions() <= 0) {
-            problems.add(
-                    RaftProblem.SESSIONS_FULL.problem(
-                            "the group has " + summary.sessions()
-                                    + " sessions, so a new client is refused, unless it can evict"
-                                    + " an idle session that nobody relies on. Close clients that are no longer needed, or shorten the session timeout"));
+            problems.add(RaftProblem.SESSIONS_FULL.problem("the group has " + summary.sessions()
+                    + " sessions, so a new client is refused, unless it can evict"
+                    + " an idle session that nobody relies on. Close clients that are no longer needed, which \"raft-admin sessions idle\" shows,"
+                    + " or shorten the session timeout"));
         }
         return problems;
     }
