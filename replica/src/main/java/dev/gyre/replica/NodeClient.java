@@ -3,6 +3,7 @@ package dev.gyre.replica;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.explain.Inspector;
 import dev.gyre.core.simulation.SimulatedRole;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.replica.client.ClientCore;
@@ -32,9 +33,15 @@ import java.util.function.Predicate;
  */
 public final class NodeClient<C, R> {
     private final ClientCore<C, R> core;
+    private final Inspector inspector;
 
-    NodeClient(ClientCore<C, R> core) {
+    private NodeClient(ClientCore<C, R> core) {
+        this(core, Inspector.NONE);
+    }
+
+    NodeClient(ClientCore<C, R> core, Inspector inspector) {
         this.core = core;
+        this.inspector = inspector;
     }
 
     /** Returns a new client of the {@link ReplicaService}s in a simulation. It moves to the next node when one fails. */
@@ -90,7 +97,7 @@ public final class NodeClient<C, R> {
                     "a client needs the ids of one or more members, each of them once, but was given " + members);
         }
         return new NodeClient<>(
-                new ClientCore<>(new ServiceTransport(node, List.copyOf(members)), Wire.MAIN, spec.codecs()));
+                new ClientCore<>(new ServiceTransport(node, List.copyOf(members)), Wire.MAIN, spec.codecs()), Inspector.of(node));
     }
 
     /** Applies a command exactly once, as {@link ReplicaClient#submit(Object)} does. */
@@ -100,7 +107,7 @@ public final class NodeClient<C, R> {
 
     /** Applies a command exactly once, as {@link ReplicaClient#submit(Object, Duration)} does. */
     public Promise<R> submit(C command, Duration timeout) {
-        return core.submit(core.encode(command), ClientCore.requirePositive(timeout));
+        return core.submit(core.encode(command), ClientCore.requirePositive(timeout), inspector.requests("submits", command));
     }
 
     /** Applies a query, as {@link ReplicaClient#query(Object)} does. */
@@ -114,7 +121,7 @@ public final class NodeClient<C, R> {
      * @since 0.3.0
      */
     public Promise<Indexed<R>> queryIndexed(C command) {
-        return core.query(core.encode(command), ClientCore.DEFAULT_TIMEOUT);
+        return core.query(core.encode(command), ClientCore.DEFAULT_TIMEOUT, inspector.requests("queries", command));
     }
 
     /**
@@ -137,7 +144,10 @@ public final class NodeClient<C, R> {
      * @since 0.4.0
      */
     public void onSessionState(ObjLongConsumer<SessionState> listener) {
-        core.monitor().addListener((state, session) -> core.transport().soon(() -> listener.accept(state, session)));
+        core.monitor().addListener((state, session) -> core.transport().soon(() -> {
+            inspector.notifies("the session is", state);
+            listener.accept(state, session);
+        }));
     }
 
     /**
@@ -146,7 +156,7 @@ public final class NodeClient<C, R> {
      * @since 0.4.0
      */
     public <D, Q> NodeClient<D, Q> inGroup(String name, ReplicaSpec<D, Q, ?> spec) {
-        return new NodeClient<>(new ClientCore<>(core.transport().inGroup(name), name, spec.codecs()));
+        return new NodeClient<>(new ClientCore<>(core.transport().inGroup(name), name, spec.codecs()), inspector);
     }
 
     /** Returns a promise of the index of the latest command, as {@link ReplicaClient#index} does. */
@@ -174,6 +184,7 @@ public final class NodeClient<C, R> {
                 return;
             }
             for (var event : page.events()) {
+                inspector.notifies("a watch delivers", event);
                 if (!listener.test(event)) {
                     ended.complete(new Outcome.Ok<>(event.index()));
                     return;

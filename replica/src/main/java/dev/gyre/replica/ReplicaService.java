@@ -11,6 +11,7 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.Service;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.StorageException;
+import dev.gyre.core.explain.Inspector;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.catalogue.GroupRecord;
@@ -180,7 +181,7 @@ public final class ReplicaService<C, R, S extends Machine<C, R>> implements Serv
 
     /** Returns the client through which this node submits commands of its own, with all roles. */
     public NodeClient<C, R> client() {
-        return new NodeClient<>(client);
+        return new NodeClient<>(client, Inspector.of(node));
     }
 
     /**

@@ -30,6 +30,15 @@ record Change(
         return Objects.requireNonNullElse(after, String.valueOf(before)).startsWith(Snapshot.SIZE);
     }
 
+    boolean isOfRaft() {
+        return path.startsWith("raft.") || path.startsWith("raft(");
+    }
+
+    /** Returns whether this concerns a state machine, of which other nodes have replicas. */
+    boolean isReplicated() {
+        return path.startsWith("state(");
+    }
+
     /** Returns whether this raises a natural number, or adds one as an entry. */
     boolean isIncrease() {
         var from = Objects.requireNonNullElse(before, "0");

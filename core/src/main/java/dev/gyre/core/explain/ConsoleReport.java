@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -17,6 +18,11 @@ import java.util.stream.Stream;
 public final class ConsoleReport {
     static final int LINES_MAX = 45;
     private static final int WIDTH = 120;
+
+    /** A request that passes through several roles takes more steps, and its lines are called through more classes. */
+    static final int LINES_WITH_ROLES_MAX = 80;
+
+    private static final int WIDTH_WITH_ROLES = 160;
     private static final int EFFECTS_MAX = 3;
 
     /** The lines for the changes of a step in detail, and for all that a restart has forgotten. */
@@ -32,20 +38,24 @@ public final class ConsoleReport {
     private static final Pattern CONTROL = Pattern.compile("\\p{Cc}+");
 
     private final Explanation explanation;
-    private final Step failure;
+    private final Step end;
+    private final boolean hasRoles;
+    private final int width;
 
     private ConsoleReport(Explanation explanation) {
         this.explanation = explanation;
-        this.failure = explanation.symptoms.failure();
+        this.end = explanation.symptoms.end();
+        this.hasRoles = explanation.run.hasRoles();
+        this.width = hasRoles ? WIDTH_WITH_ROLES : WIDTH;
     }
 
     /** Returns the lines of the report. {@code ►} marks the symptoms, and {@code ◆} the point of no return. */
     public static List<String> lines(Explanation explanation) {
         var report = new ConsoleReport(explanation);
         var blocks = new TreeMap<Integer, List<String>>();
-        int room = LINES_MAX;
+        int room = report.hasRoles ? LINES_WITH_ROLES_MAX : LINES_MAX;
         for (var pick : explanation.picks) {
-            var block = report.block(pick, pick.step().equals(report.failure));
+            var block = report.block(pick, pick.step().equals(report.end));
             if (block.size() <= room) {
                 blocks.put(pick.step().number, block);
                 room -= block.size();
@@ -70,9 +80,17 @@ public final class ConsoleReport {
         var step = pick.step();
         boolean isRestart = step.kind == Step.Kind.RESTART;
         var lines = new ArrayList<String>();
+        var callback = namingCallback(step);
+        var event = callback.map(effect -> step.node + ": " + effect.text()).orElseGet(() -> event(step));
         var heading = String.format(
-                Locale.ROOT, "%s %-5s %9s  %s", mark(step), "#" + step.number, Text.seconds(step.atNanos), event(step));
-        lines.add(fitted(heading, pick.why().isEmpty() ? "" : "  (" + pick.why() + ")"));
+                Locale.ROOT, "%s %-5s %9s  %s", mark(step), "#" + step.number, Text.seconds(step.atNanos), event);
+        var origin = callback.map(Effect::stack).orElse(hasRoles ? step.timerSetAt : List.of());
+        boolean hasLines = step.effects.stream()
+                .anyMatch(effect -> !effect.stack().isEmpty() && (effect.message() != null || effect.kind() == Effect.Kind.CALL));
+        lines.add(fitted(
+                heading,
+                (origin.isEmpty() || hasLines ? "" : "  from " + places(origin, FRAMES_MAX))
+                        + (pick.why().isEmpty() ? "" : "  (" + pick.why() + ")")));
         var changes = explanation.tellingChanges(step).stream().map(Change::describe);
         if (isRestart || (isDetailed && step.kind != Step.Kind.START)) {
             lines.addAll(wrapped(isRestart ? "forgets: " : "", changes.toList(), CHANGE_LINES_MAX));
@@ -80,25 +98,41 @@ public final class ConsoleReport {
             lines.addAll(wrapped(
                     "", changes.map(text -> Text.abridged(text, CHANGE_WIDTH)).toList(), 1));
         }
-        effects(step, isDetailed ? EFFECTS_MAX : isRestart ? 0 : 1).forEach(group -> lines.add(describe(group)));
+        var others = step.effects.stream()
+                .filter(effect -> !callback.equals(Optional.of(effect)))
+                .toList();
+        effects(step, others, isDetailed ? EFFECTS_MAX : isRestart ? 0 : 1).forEach(group -> lines.add(describe(group)));
         return lines;
     }
 
+    /** Returns the callback that says more than the event of a step, which is then one of Gyre's own. */
+    private Optional<Effect> namingCallback(Step step) {
+        boolean isNamed = step.isStart() || (step.received != null && step.received.isOfApplication);
+        return step.callbacks().stream()
+                .filter(effect -> hasRoles ? !isNamed : effect.text().equals(step.label))
+                .max(Comparator.comparingDouble(this::weight));
+    }
+
+    private double weight(Effect effect) {
+        boolean isSymptom = hasRoles && explanation.symptoms.messages().stream().anyMatch(message -> message.equals(effect.message()));
+        return isSymptom ? 1 : explanation.clues.weightOf(effect.content());
+    }
+
     /** Fills lines with whole changes, and counts those for which there is no room. Only a very long one is cut. */
-    private static List<String> wrapped(String prefix, List<String> changes, int linesMax) {
+    private List<String> wrapped(String prefix, List<String> changes, int linesMax) {
         var lines = new ArrayList<String>();
         var left = new ArrayList<>(changes);
         while (!left.isEmpty() && lines.size() < linesMax) {
             var line = new StringBuilder(INDENT + (lines.isEmpty() ? prefix : "") + left.removeFirst());
             for (var next = left.iterator(); next.hasNext(); ) {
                 var addition = "; " + next.next();
-                if (line.length() + addition.length() <= WIDTH) {
+                if (line.length() + addition.length() <= width) {
                     line.append(addition);
                     next.remove();
                 }
             }
             boolean isCut = !left.isEmpty() && lines.size() == linesMax - 1;
-            lines.add(Text.abridged(line, WIDTH) + (isCut ? "; " + left.size() + " more" : ""));
+            lines.add(Text.abridged(line, width) + (isCut ? "; " + left.size() + " more" : ""));
         }
         return lines;
     }
@@ -112,39 +146,62 @@ public final class ConsoleReport {
 
     private String event(Step step) {
         if (step.kind != Step.Kind.FAULT) {
-            return step.node + ": " + step.title();
+            return step.node + ": " + (hasRoles ? title(step) : step.title());
         }
-        boolean hasEnded = step.untilNanos > step.atNanos && step.untilNanos <= failure.atNanos;
-        return "fault: " + step.label + (hasEnded ? ", until " + Text.seconds(step.untilNanos) : "");
+        boolean hasEnded = step.untilNanos > step.atNanos && step.untilNanos <= end.atNanos;
+        var until = hasEnded ? ", until " + Text.seconds(step.untilNanos) : "";
+        return "fault: " + (hasRoles ? Text.abridged(step.label, WIDTH - until.length()) : step.label) + until;
+    }
+
+    /** Describes the event of a step, with the request that a timer or an error is about. */
+    private static String title(Step step) {
+        var message = step.received;
+        if (message != null) {
+            var request = step.hasFailedRequest ? message.request : null;
+            return (request == null ? "" : request.summary() + " gets ")
+                    + Text.abridged(message.content(), WIDTH - WIDTH / 4) + " from " + message.src;
+        }
+        var setter = step.trigger;
+        if (setter == null || step.timerSetAt.isEmpty()) {
+            return step.label;
+        }
+        var delay = Text.duration(step.atNanos - setter.atNanos);
+        return setter.defers() ? title(setter) + ", after a timer of " + delay : step.label.replace(" lambda", "") + ", set " + delay + " ago";
     }
 
     /** Returns the most telling effects in their order. Those of one line of code, such as a broadcast, are grouped. */
-    private static List<List<Effect>> effects(Step step, int groupsMax) {
+    private List<List<Effect>> effects(Step step, List<Effect> effects, int groupsMax) {
         var groups = new LinkedHashMap<Object, List<Effect>>();
-        for (var effect : step.effects) {
+        for (var effect : effects) {
             // Gyre's own messages say less than the fields that show its state.
             boolean isInternal = effect.message() != null
                     && !effect.message().isToClient()
                     && effect.stack().isEmpty()
-                    && !step.changes.isEmpty();
+                    && (hasRoles ? !effect.message().isOfApplication : !step.changes.isEmpty());
             if (priority(effect) > 0 && !isInternal) {
-                var key = effect.message() == null ? effect.kind() : List.of(effect.text(), effect.stack());
+                Object key = switch (effect.kind()) {
+                    case SEND, CALL, CALLBACK -> List.of(effect.type(), effect.stack());
+                    default -> effect.kind();
+                };
                 groups.computeIfAbsent(key, absent -> new ArrayList<>()).add(effect);
             }
         }
+        groups.values().forEach(group -> group.sort(Comparator.comparingDouble(effect -> -weight(effect))));
         var shown = groups.values().stream()
-                .sorted(Comparator.comparingInt(group -> -priority(group.getFirst())))
+                .sorted(Comparator.comparingDouble(group -> -priority(group.getFirst()) - weight(group.getFirst())))
                 .limit(groupsMax)
                 .toList();
         return groups.values().stream().filter(shown::contains).toList();
     }
 
-    private static int priority(Effect effect) {
+    private int priority(Effect effect) {
         return switch (effect.kind()) {
             case FAILURE -> 5;
             case SEND -> effect.message() != null && effect.message().isToClient() ? 4 : 3;
-            case WRITE, CALL -> 2;
-            case LOG, SIGNAL -> 1;
+            case CALL -> hasRoles ? 3 : 2;
+            case WRITE, CALLBACK -> 2;
+            case LOG -> 1;
+            case SIGNAL -> hasRoles && effect.text().startsWith("handles lambda") ? 0 : 1;
             case SYNC, TIMER -> 0;
         };
     }
@@ -156,18 +213,22 @@ public final class ConsoleReport {
             var more = group.size() > 1 ? " (and " + (group.size() - 1) + " more)" : "";
             return fitted(INDENT + (effect.kind() == Effect.Kind.LOG ? "logs: " : "") + effect.text(), more + places);
         }
-        var receivers = group.stream()
+        var alike = group.stream()
+                .filter(each -> !hasRoles || each.content().equals(effect.content()))
+                .toList();
+        var more = group.size() > alike.size() ? " (and " + (group.size() - alike.size()) + " more)" : "";
+        var receivers = alike.stream()
                 .flatMap(each -> Stream.ofNullable(each.message()))
-                .sorted(Comparator.comparing(message -> !message.isMissingAt(failure)))
+                .sorted(Comparator.comparing(message -> !message.isMissingAt(end)))
                 .map(message -> message.dest + fate(message))
                 .distinct()
                 .collect(Collectors.joining(", "));
         return fitted(
-                INDENT + "sends " + effect.message().summary(), " to " + Text.abridged(receivers, WIDTH / 3) + places);
+                INDENT + "sends " + (hasRoles ? effect.content() : effect.message().summary()), " to " + Text.abridged(receivers, WIDTH / 3) + more + places);
     }
 
     private String fate(Transmission message) {
-        if (!message.isMissingAt(failure) || failure.equals(message.sender)) {
+        if (!message.isMissingAt(end) || end.equals(message.sender)) {
             return "";
         }
         return message.deliveries.isEmpty() && message.loss != null ? " (lost)" : " (late)";
@@ -195,7 +256,7 @@ public final class ConsoleReport {
         return places.toString();
     }
 
-    private static String fitted(String start, String end) {
-        return Text.abridged(start, Math.max(WIDTH / 3, WIDTH - end.length())) + end;
+    private String fitted(String start, String rest) {
+        return Text.abridged(start, Math.max(hasRoles ? width / 2 : width / 3, width - rest.length())) + rest;
     }
 }

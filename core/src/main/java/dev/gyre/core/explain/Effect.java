@@ -23,8 +23,10 @@ record Effect(
         SYNC,
         TIMER,
         SIGNAL,
-        /** A call of an embedded Raft group. */
+        /** A call of an embedded Raft group, or a request to a replica. */
         CALL,
+        /** An event with which Gyre runs the application's code: a command, the outcome of a request, or a notification. */
+        CALLBACK,
         LOG,
         FAILURE
     }
@@ -39,10 +41,16 @@ record Effect(
         return new Effect(Kind.SEND, message.type, stack, message, isEvident ? List.of() : origin);
     }
 
+    /** Describes the effect with its values. */
+    String content() {
+        return message == null ? text : message.content();
+    }
+
     /** Describes the effect without its values. */
     String type() {
         return switch (kind) {
-            case SEND, CALL -> text;
+            case SEND -> text;
+            case CALL, CALLBACK -> Text.withoutValues(text);
             case SIGNAL -> text.split("\\(", 2)[0];
             case WRITE, SYNC, TIMER, LOG, FAILURE -> kind.name();
         };

@@ -16,7 +16,11 @@ public final class Explanation {
     final Symptoms symptoms;
     final Habits habits;
     final BitSet past;
+    final Clues clues;
     private final Focus focus;
+
+    /** The step that has failed or, after a check of the final state, the last one that matters. */
+    final Step failure;
 
     /** The steps that matter, the most important first. */
     final List<KeySteps.Pick> picks;
@@ -36,10 +40,24 @@ public final class Explanation {
         }
         this.run = run;
         this.symptoms = Symptoms.of(run, blamed);
-        this.habits = new Habits(run.steps);
+        this.habits = new Habits(run.steps, run.hasRoles());
         this.past = symptoms.causalPast(run.steps);
         this.focus = new Focus(verdict, symptoms, habits, run.lists);
-        this.picks = new ArrayList<>(KeySteps.of(run.steps, symptoms, past, habits, focus));
+        var steps = run.steps.subList(0, run.steps.indexOf(symptoms.end()) + 1);
+        var remarks = new Remarks(steps, habits, focus, !symptoms.isOpen());
+        if (run.hasRoles()) {
+            var story = new Story(steps, symptoms, habits, focus);
+            this.clues = Clues.of(verdict, symptoms, story);
+            this.picks = new ArrayList<>(new Trail(story, symptoms, clues, remarks, run.checkedNodes).picks());
+            picks.forEach(pick -> past.set(pick.step().number));
+        } else {
+            this.clues = Clues.NONE;
+            this.picks = new ArrayList<>(KeySteps.of(run.steps, symptoms, past, habits, focus, remarks));
+        }
+        this.failure = picks.stream()
+                .map(KeySteps.Pick::step)
+                .max(Comparator.comparingInt(step -> step.number))
+                .orElse(symptoms.end());
     }
 
     /** Returns the record of the run. */
@@ -62,6 +80,7 @@ public final class Explanation {
         return direct.stream()
                 .sorted(Comparator.comparing((Change change) -> !focus.contains(change))
                         .thenComparing(change -> !habits.isEssential(step, change))
+                        .thenComparingDouble(change -> -clues.weightOf(change.describe()))
                         .thenComparing(change -> !change.equals(firsts.get(change.field())))
                         .thenComparingInt(habits::frequency))
                 .toList();
@@ -70,6 +89,7 @@ public final class Explanation {
     /** Returns the {@link #changes} without counters and clocks. A clock that a restart resets may be a lease, so it stays. */
     List<Change> tellingChanges(Step step) {
         return changes(step).stream()
+                .filter(change -> !run.hasRoles() || !Habits.isGyres(step, change) || (step.equals(failure) && !symptoms.isOpen() && change.isReplicated()))
                 .filter(change -> focus.contains(change)
                         || !(habits.isCounter(change) || (habits.isClock(change) && step.kind != Step.Kind.RESTART)))
                 .toList();
@@ -81,10 +101,10 @@ public final class Explanation {
         var candidates = new TreeMap<Long, Step>();
         picks.forEach(pick -> candidates.putIfAbsent(pick.step().atNanos, pick.step()));
         run.steps.stream()
-                .filter(step -> step.number < symptoms.failure().number && !habits.isRoutine(step))
+                .filter(step -> step.number < failure.number && !habits.isRoutine(step))
                 .forEach(step -> candidates.putIfAbsent(step.atNanos, step));
         noReturn = NoReturn.search(List.copyOf(candidates.values()), futures, budget);
-        noReturn.point().filter(point -> !point.equals(symptoms.failure())).ifPresent(this::promote);
+        noReturn.point().filter(point -> !point.equals(failure)).ifPresent(this::promote);
     }
 
     private void promote(Step step) {
@@ -93,6 +113,6 @@ public final class Explanation {
                 .findFirst()
                 .orElse(new KeySteps.Pick(step, ""));
         picks.remove(pick);
-        picks.add(1, pick);
+        picks.add(Math.min(1, picks.size()), pick);
     }
 }

@@ -41,8 +41,8 @@ final class Focus {
                 .distinct()
                 .limit(KEYS_MAX)
                 .toList();
-        if (symptoms.failure().has(Effect.Kind.FAILURE)) {
-            habits.essential(symptoms.failure()).forEach(change -> paths.add(change.path()));
+        if (symptoms.end().has(Effect.Kind.FAILURE)) {
+            habits.essential(symptoms.end()).forEach(change -> paths.add(change.path()));
         }
     }
 

@@ -23,6 +23,10 @@ final class Habits {
 
     private static final Pattern VALUES = Pattern.compile("\\d+|\\(.*");
 
+    /** Roles poll each other, so that the steps of their real work are routine too. A clock must then change far more often. */
+    private static final int CLOCK_WITH_ROLES = 100;
+
+    final boolean hasRoles;
     private final IdentityHashMap<Step, Behavior> behaviors = new IdentityHashMap<>();
     private final Map<Behavior, Integer> behaviorCounts = new LinkedHashMap<>();
     private final Map<String, Integer> changeCounts = new LinkedHashMap<>();
@@ -37,7 +41,8 @@ final class Habits {
     /** A step without its node, time and values. Steps with equal behavior probably took the same path in the code. */
     private record Behavior(String event, Set<String> fields, Set<Object> effects) {}
 
-    Habits(List<Step> steps) {
+    Habits(List<Step> steps, boolean hasRoles) {
+        this.hasRoles = hasRoles;
         var known = new LinkedHashMap<Behavior, Behavior>();
         for (var step : steps) {
             var fields = new TreeSet<String>();
@@ -62,7 +67,7 @@ final class Habits {
     /** Finds the fields that mostly change in routine steps. */
     private void findClocks(List<Step> steps) {
         countFields(steps.stream().filter(this::isRoutine).toList()).forEach((field, count) -> {
-            if (count >= ROUTINE && 2 * count > fieldCounts.getOrDefault(field, 0)) {
+            if (count >= (hasRoles ? CLOCK_WITH_ROLES : ROUTINE) && 2 * count > fieldCounts.getOrDefault(field, 0)) {
                 clocks.add(field);
             }
         });
@@ -143,11 +148,19 @@ final class Habits {
                 && !change.isSize()
                 && !isClock(change)
                 && !isCounter(change)
-                && !step.isOfRaft(change);
+                && !step.isOfRaft(change)
+                && !(hasRoles && isGyres(step, change));
+    }
+
+    /** Returns whether a change is the work of Raft, of the recovery of a replica, or of the limits of a snapshot. */
+    static boolean isGyres(Step step, Change change) {
+        return change.isOfRaft()
+                || (change.isReplicated() && (step.isStart() || step.isCatchingUp || change.path().endsWith(")")))
+                || Snapshot.NOT_SHOWN.equals(change.after());
     }
 
     boolean isClock(Change change) {
-        return clocks.contains(change.field());
+        return clocks.contains(change.field()) && !(hasRoles && change.isReplicated());
     }
 
     boolean isCounter(Change change) {

@@ -1,12 +1,15 @@
 package dev.gyre.core.explain;
 
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import java.util.ConcurrentModificationException;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The simulation hooks through which Gyre's own components describe themselves, and reveal the application's code that they
@@ -52,6 +55,26 @@ public interface Inspector {
      *     state. It must be cheap, and have no side effects
      */
     default void hosts(String name, Supplier<Optional<?>> current) {}
+
+    /**
+     * Reports a request of the application that travels in Gyre's own messages, such as a command for a replica.
+     *
+     * @param verb such as {@code submits}
+     * @return the receiver of the outcome, to be called just before the application gets it
+     */
+    default Consumer<Outcome<?>> requests(String verb, Object request) {
+        return outcome -> {};
+    }
+
+    /** Reports that a machine of the application has applied a command or a query at an index, with a reply or an {@code RpcError}. */
+    default void applies(Object machine, long index, Object command, @Nullable Object reply) {}
+
+    /**
+     * Reports an event that a listener of the application is about to get.
+     *
+     * @param what the constant words before the value, such as {@code the session is}
+     */
+    default void notifies(String what, Object value) {}
 
     /** Has the code of an object inspected whose fields are of no interest, such as a function of a job. It may be a lambda. */
     default void runs(Object code) {}

@@ -13,7 +13,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Picks the few steps that explain the failure of a shrunk run.
+ * Picks the few steps that explain the failure of a single cluster, whose protocol is the suspect. For a system of roles,
+ * see {@link Trail}.
  *
  * <p>First comes the outline of the run: the failure, the replies that it contradicts, the last steps whose messages or
  * writes were later undone, the last that undid a write or acted on a duplicate, the last faults and restarts, and
@@ -41,15 +42,15 @@ final class KeySteps {
     /** A key step, with a remark that is empty if the step speaks for itself. */
     record Pick(Step step, String why) {}
 
-    private KeySteps(List<Step> upToFailure, Habits habits, Focus focus) {
+    private KeySteps(List<Step> upToFailure, Habits habits, Remarks remarks) {
         this.steps = upToFailure.reversed();
         this.habits = habits;
-        this.remarks = new Remarks(upToFailure, habits, focus);
+        this.remarks = remarks;
     }
 
     /** Returns the key steps, the most important first. */
-    static List<Pick> of(List<Step> all, Symptoms symptoms, BitSet past, Habits habits, Focus focus) {
-        var key = new KeySteps(all.subList(0, all.indexOf(symptoms.failure()) + 1), habits, focus);
+    static List<Pick> of(List<Step> all, Symptoms symptoms, BitSet past, Habits habits, Focus focus, Remarks remarks) {
+        var key = new KeySteps(all.subList(0, all.indexOf(symptoms.end()) + 1), habits, remarks);
         key.pickOutline(symptoms, past, focus);
         int firstFault = all.stream()
                 .filter(step -> step.kind == Step.Kind.FAULT)
@@ -68,7 +69,7 @@ final class KeySteps {
     }
 
     private void pickOutline(Symptoms symptoms, BitSet past, Focus focus) {
-        picked.add(symptoms.failure());
+        picked.add(symptoms.end());
         pickLast(1, step -> step.acknowledges() && focus.isChangedBy(step));
         pickLast(STEPS_MAX, symptoms::isDefiniteReply);
         if (!symptoms.isExact()) { // any of the operations may be the one that was lost

@@ -1,5 +1,6 @@
 package dev.gyre.core.explain;
 
+import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
@@ -55,6 +56,16 @@ public final class NodeRecorder implements LoopObserver, Inspector {
     private boolean isInStep;
     private boolean hasStarted;
     private boolean hasKeptStep;
+    private int restarts;
+    private long valuesRead;
+
+    /** Whether the node's machines report their commands, and whether the current step is the first to apply one. */
+    private boolean hasApplied;
+
+    private boolean appliesFirst;
+
+    /** The index of the last command that another replica had applied before this one. */
+    private long repeatedIndex = -1;
 
     /** The lines of the current step that last created or rethrew an error reply. */
     private List<SourceLine> thrownAt = List.of();
@@ -102,7 +113,10 @@ public final class NodeRecorder implements LoopObserver, Inspector {
             summaries.forEach((name, summary) -> readGroup(step, name, summary.get()));
             groups.keySet().retainAll(summaries.keySet());
             groups.forEach((name, summary) -> summary.forEach((key, value) -> all.put(name + "." + key, value)));
-            var next = run.snapshot(all);
+            var next = run.snapshot(all, valuesRead);
+            valuesRead += next.size();
+            step.isCatchingUp = hasApplied && !appliesFirst;
+            appliesFirst = false;
             step.isFirstKept = !hasKeptStep && !step.isStart();
             hasKeptStep = true;
             step.changes = next.changesSince(state);
@@ -161,6 +175,7 @@ public final class NodeRecorder implements LoopObserver, Inspector {
         hosted.clear();
         summaries.clear();
         event(hasStarted ? Step.Kind.RESTART : Step.Kind.START, hasStarted ? "restarts" : "starts", null);
+        restarts += hasStarted ? 1 : 0;
         hasStarted = true;
     }
 
@@ -168,6 +183,7 @@ public final class NodeRecorder implements LoopObserver, Inspector {
     public void created(Object service) {
         if (Origin.of(service.getClass()) == Origin.USER) {
             roots.put("", service);
+            run.runsApplication(id);
             run.sources.searchNear(service.getClass());
             payloads.createdBy(service.getClass());
         }
@@ -188,6 +204,80 @@ public final class NodeRecorder implements LoopObserver, Inspector {
     @Override
     public void show(String name, Supplier<Map<String, Object>> summary) {
         summaries.put(name, summary);
+        run.runsApplication(id);
+    }
+
+    @Override
+    public Consumer<Outcome<?>> requests(String verb, Object request) {
+        var caller = last;
+        var stack = callers();
+        if (caller == null || stack.isEmpty()) {
+            return outcome -> {};
+        }
+        var text = ValueText.of(request, SIGNAL_MAX);
+        add(new Effect(Effect.Kind.CALL, verb + " " + text, stack));
+        run.requests.submitted(text, caller);
+        caller.openRequests++;
+        return outcome -> callback(text + " " + describe(outcome), stack).ifPresent(step -> {
+            caller.openRequests--;
+            step.hasFailedRequest |= !(outcome instanceof Outcome.Ok);
+            step.causes.add(caller);
+            run.requests.applierSince(text, caller).ifPresent(step.causes::add);
+            if (step.trigger == null) {
+                step.trigger = caller;
+            }
+        });
+    }
+
+    private static String describe(Outcome<?> outcome) {
+        return switch (outcome) {
+            case Outcome.Ok<?> ok -> "returns " + ValueText.of(ok.value(), SIGNAL_MAX);
+            case Outcome.Failed<?> failed -> "fails " + describe(failed.error());
+            case Outcome.Unknown<?> unknown ->
+                unknown.error().code().equals(ErrorCode.TIMEOUT)
+                        ? "times out"
+                        : "has an unknown outcome " + describe(unknown.error());
+        };
+    }
+
+    private static String describe(RpcError error) {
+        return "(" + Text.abridged(error.text(), SIGNAL_MAX) + ")";
+    }
+
+    @Override
+    public void applies(Object machine, long index, Object command, @Nullable Object reply) {
+        hasApplied = true;
+        if (!hasRoom()) {
+            return;
+        }
+        var text = ValueText.of(command, SIGNAL_MAX);
+        var whole = ClassLayout.of(machine.getClass()).name()
+                + (reply instanceof RpcError refusal
+                        ? " refuses " + text + " " + describe(refusal)
+                        : " applies " + text + " → " + ValueText.of(reply, SIGNAL_MAX));
+        if (run.requests.isFirstToApply(id + " " + restarts, index + " " + whole)) {
+            appliesFirst |= index != repeatedIndex; // a query has the index of the command before it
+            callback(whole, List.of()).ifPresent(step -> run.requests.applied(text, step));
+        } else {
+            repeatedIndex = index;
+        }
+    }
+
+    @Override
+    public void notifies(String what, Object value) {
+        var unused = callback(what + " " + ValueText.of(value, SIGNAL_MAX), List.of());
+    }
+
+    /** Records an event that runs the application's code, and returns its step if that is kept. */
+    private Optional<Step> callback(String text, List<SourceLine> stack) {
+        if (last == null || !hasRoom()) {
+            return Optional.empty();
+        }
+        if (last.kind == Step.Kind.TASK && !last.has(Effect.Kind.CALLBACK)) {
+            last.label = text;
+        }
+        add(new Effect(Effect.Kind.CALLBACK, text, stack));
+        return Optional.of(last);
     }
 
     /** Returns a view of the node's storage that records writes and syncs. */
@@ -203,6 +293,10 @@ public final class NodeRecorder implements LoopObserver, Inspector {
         }
         var step = event(Step.Kind.MESSAGE, message.type, message.sender);
         step.received = message;
+        if (message.request != null) {
+            message.request.setAwaited(false);
+            step.hasFailedRequest = message.type.equals("error");
+        }
         if (run.isKeeping()) {
             message.deliveries.add(step);
         }
@@ -229,6 +323,7 @@ public final class NodeRecorder implements LoopObserver, Inspector {
             var origin = content == null || stack.isEmpty()
                     ? List.<SourceLine>of()
                     : payloads.take(content, run.requestTypes.contains(message.type));
+            message.isOfApplication = !stack.isEmpty();
             add(Effect.ofSend(message, origin, stack));
         }
     }
@@ -253,6 +348,9 @@ public final class NodeRecorder implements LoopObserver, Inspector {
     @Override
     public void timerFired(Timer timer) {
         var origin = timers.get(timer);
+        if (origin != null && !origin.stack.isEmpty() && last != null && last.kind != Step.Kind.TASK) {
+            last.causes.add(origin.step); // an earlier timer of this step is its trigger
+        }
         if (origin != null && origin.isOfRaft) {
             event(Step.Kind.RAFT, RAFT, origin.step);
             return;
@@ -267,9 +365,22 @@ public final class NodeRecorder implements LoopObserver, Inspector {
     }
 
     @Override
-    public void callExpired(String dest) {
+    public void callExpired(String dest, long messageId) {
         var text = "a call to " + dest + " times out";
-        if (!nameTimer(text)) {
+        var request = run.requests.find(id, messageId).orElse(null);
+        var caller = request == null ? null : request.sender;
+        boolean isNamed = nameTimer(text);
+        if (request != null && caller != null && run.hasRoles()) {
+            request.setAwaited(false);
+            var stack = caller.effects.stream()
+                    .filter(effect -> request.equals(effect.message()))
+                    .flatMap(effect -> effect.stack().stream())
+                    .toList();
+            callback(request.summary() + " to " + dest + " times out", stack).ifPresent(step -> {
+                step.hasFailedRequest = true;
+                step.causes.add(caller);
+            });
+        } else if (!isNamed) {
             add(new Effect(Effect.Kind.SIGNAL, text, List.of()));
         }
     }

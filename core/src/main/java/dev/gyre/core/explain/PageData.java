@@ -38,8 +38,8 @@ final class PageData {
                 .createObjectNode()
                 .put("first", explanation.run.steps.getFirst().number)
                 .put("count", explanation.run.count())
-                .put("failure", explanation.symptoms.failure().number)
-                .put("isExact", explanation.symptoms.isExact())
+                .put("failure", explanation.failure.number)
+                .put("isExact", explanation.symptoms.isExact() && !explanation.symptoms.isOpen())
                 .put("noReturn", number(explanation.noReturn.point().orElse(null)))
                 .put("noReturnText", explanation.noReturn.describe().orElse(""));
         fill(

@@ -43,9 +43,17 @@ public final class Recorder {
     /** The paths of the collections whose entries have indexes rather than keys. */
     final Set<String> lists = new TreeSet<>();
 
+    /** The nodes whose state the last check has read. */
+    final Set<String> checkedNodes = new TreeSet<>();
+
+    /** Whether the last check depends on the state at the end of the run. */
+    boolean checksFinalState;
+
+    final Requests requests = new Requests();
     final Sources sources = new Sources();
     long probesFromNanos = Long.MAX_VALUE;
     private final Map<String, NodeRecorder> nodes = new TreeMap<>();
+    private final Set<String> roles = new TreeSet<>();
     private final Map<String, Step> activeFaults = new LinkedHashMap<>();
     private final Map<List<SourceLine>, List<SourceLine>> stacks = new LinkedHashMap<>();
 
@@ -137,6 +145,7 @@ public final class Recorder {
         }
         if (isKeeping() && !message.isOfRaft) {
             messages.add(message);
+            requests.sent(message);
         }
         return message;
     }
@@ -190,6 +199,32 @@ public final class Recorder {
         probesFromNanos = fromNanos;
     }
 
+    /** Records that a check of the scenario begins, so that the earlier ones have passed. */
+    public void checkBegins() {
+        checkedNodes.clear();
+        checksFinalState = false;
+    }
+
+    /** Records that the current check depends on the state at the end of the run, and on that of some nodes in particular. */
+    public void checkReads(List<String> ids) {
+        checkedNodes.addAll(ids);
+        checksFinalState = true;
+    }
+
+    void runsApplication(String node) {
+        roles.add(roleOf(node));
+    }
+
+    /** Returns whether the application runs in several roles, rather than in a single cluster. */
+    boolean hasRoles() {
+        return roles.size() > 1;
+    }
+
+    /** Returns the role of a node, whose id is the role's name and a number. */
+    static String roleOf(String node) {
+        return node.replaceFirst("\\d+$", "");
+    }
+
     /** Returns whether the current step is kept, rather than only counted. */
     public boolean isKeeping() {
         return (skipped == 0 || count > skipped)
@@ -199,7 +234,7 @@ public final class Recorder {
 
     Step newStep(String node, Step.Kind kind, String label) {
         var step = new Step(++count, nowNanos(), node, kind, label);
-        if (step.atNanos > failedNanos) {
+        if (step.atNanos > failedNanos && !hasRoles()) { // another role may do the damage much later
             stepsAfterFailure++;
         }
         if (isKeeping() && count % PROGRESS_STEPS == 0) {
@@ -234,8 +269,10 @@ public final class Recorder {
         return stacks.computeIfAbsent(SourceLine.callers(sources), Function.identity());
     }
 
-    Snapshot snapshot(Map<String, ?> roots) {
-        var snapshot = new Snapshot(roots, valuesRead < DEEP_VALUES_MAX ? DEEP_ENTRIES : SHALLOW_ENTRIES);
+    /** Reads the state of a node. One that has read less than its share of the values stays deep, however busy the others are. */
+    Snapshot snapshot(Map<String, ?> roots, long valuesReadByNode) {
+        boolean isDeep = valuesRead < DEEP_VALUES_MAX || valuesReadByNode * nodes.size() < DEEP_VALUES_MAX;
+        var snapshot = new Snapshot(roots, isDeep ? DEEP_ENTRIES : SHALLOW_ENTRIES);
         valuesRead += snapshot.size();
         lists.addAll(snapshot.lists());
         return snapshot;

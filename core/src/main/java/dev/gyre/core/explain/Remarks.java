@@ -1,7 +1,9 @@
 package dev.gyre.core.explain;
 
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,6 +19,8 @@ final class Remarks {
         UNSYNCED,
         AHEAD_OF_SYNC,
         DUPLICATE,
+        INTERRUPTED,
+        REPEATED,
         UNDOING,
         LAST_CHANGE,
         FORGOTTEN,
@@ -28,21 +32,34 @@ final class Remarks {
     /** Matches the id of a node. A list of those, such as the votes of an election, is emptied by design. */
     private static final Pattern NODE = Pattern.compile("\"n\\d+\"");
 
+    /** A request that is made more often is probably a poll. */
+    private static final int REPETITIONS_MAX = 3;
+
     private final IdentityHashMap<Step, Map<Kind, String>> remarks = new IdentityHashMap<>();
     private final IdentityHashMap<Step, Set<String>> forgottenFields = new IdentityHashMap<>();
     private final List<Step> steps;
     private final Habits habits;
     private final Focus focus;
 
-    /** Finds the remarks about a run that ends with its failure. */
-    Remarks(List<Step> steps, Habits habits, Focus focus) {
+    /**
+     * Finds the remarks about a run.
+     *
+     * @param endsWithFailure whether the last step is the one that has failed
+     */
+    Remarks(List<Step> steps, Habits habits, Focus focus, boolean endsWithFailure) {
         this.steps = steps;
         this.habits = habits;
         this.focus = focus;
         findLosses();
         findDisorder();
-        findLastChanges();
-        findMissingMessages();
+        if (habits.hasRoles) {
+            findInterruptions();
+            findRepetitions();
+        }
+        if (endsWithFailure) {
+            findLastChanges();
+            findMissingMessages();
+        }
     }
 
     boolean has(Step step, Kind kind) {
@@ -144,6 +161,40 @@ final class Remarks {
         }
     }
 
+    /** Finds the requests whose node crashed before it got their outcomes, so that their callbacks never ran. */
+    private void findInterruptions() {
+        var crashes = new TreeMap<String, Step>();
+        for (var step : steps.reversed()) {
+            var crash = crashes.get(step.node);
+            if (step.kind == Step.Kind.CRASH) {
+                crashes.put(step.node, step);
+            } else if (crash != null && step.openRequests > 0) {
+                add(step, Kind.INTERRUPTED, "crashes at " + Text.seconds(crash.atNanos) + ", before the outcome");
+            }
+        }
+    }
+
+    /** Finds the requests that a role makes again with the same values, unless it does so all the time. */
+    private void findRepetitions() {
+        var senders = new LinkedHashMap<String, List<Step>>();
+        for (var step : steps) {
+            step.effects.stream()
+                    .filter(effect -> !effect.stack().isEmpty()
+                            && (effect.message() == null
+                                    ? effect.kind() == Effect.Kind.CALL && !effect.text().startsWith("queries ")
+                                    : effect.message().inReplyTo < 0)
+                            && !effect.content().equals(effect.type()))
+                    .map(effect -> Recorder.roleOf(step.node) + " " + effect.content())
+                    .distinct()
+                    .forEach(request -> senders.computeIfAbsent(request, absent -> new ArrayList<>()).add(step));
+        }
+        senders.values().stream()
+                .filter(all -> all.size() <= REPETITIONS_MAX)
+                .forEach(all -> all.stream()
+                        .skip(1)
+                        .forEach(step -> add(step, Kind.REPEATED, "repeats a request of #" + all.getFirst().number)));
+    }
+
     /** Finds the steps that gave the focus the values that it had on the failing node. */
     private void findLastChanges() {
         var failure = steps.getLast();
@@ -162,7 +213,7 @@ final class Remarks {
         var failure = steps.getLast();
         for (var step : steps) {
             for (var message : step.node.equals(failure.node) ? List.<Transmission>of() : step.sent()) {
-                if (message.dest.equals(failure.node) && message.isMissingAt(failure) && !habits.isRoutine(step)) {
+                if (message.dest.equals(failure.node) && (message.isOfApplication || !habits.hasRoles) && message.isMissingAt(failure) && !habits.isRoutine(step)) {
                     add(
                             step,
                             Kind.MISSING,

@@ -46,7 +46,19 @@ final class Step {
     /** The lines that set the timer, if one fired. */
     List<SourceLine> timerSetAt = List.of();
 
+    /** The steps that made or served the requests which this step serves or completes, without Gyre's steps in between. */
+    final List<Step> causes = new ArrayList<>(0);
+
+    /** The number of this step's requests whose outcomes the application has not got. */
+    int openRequests;
+
     boolean hasFailedToSync;
+
+    /** Whether a request of the application has failed or timed out in this step. */
+    boolean hasFailedRequest;
+
+    /** Whether the changes of the node's replicas only repeat those of an earlier step, here or on another node. */
+    boolean isCatchingUp;
 
     /** Whether the node's earlier steps were not kept, so that the changes are its whole state. */
     boolean isFirstKept;
@@ -74,14 +86,31 @@ final class Step {
                 .toList();
     }
 
+    List<Effect> callbacks() {
+        return effects.stream().filter(effect -> effect.kind() == Effect.Kind.CALLBACK).toList();
+    }
+
     boolean has(Effect.Kind wanted) {
         return effects.stream().anyMatch(effect -> effect.kind() == wanted);
     }
 
     /** Returns whether one of this step's changes belongs to the summary of an embedded Raft group. */
     boolean isOfRaft(Change change) {
-        return kind == Kind.RAFT
-                && (change.path().startsWith("raft.") || change.path().startsWith("raft("));
+        return kind == Kind.RAFT && change.isOfRaft();
+    }
+
+    /** Returns whether this step receives a message, and only sets a timer to handle it later. */
+    boolean defers() {
+        return received != null
+                && received.inReplyTo < 0
+                && changes.isEmpty()
+                && !effects.isEmpty()
+                && effects.stream().allMatch(effect -> effect.kind() == Effect.Kind.TIMER);
+    }
+
+    /** Returns the step that has received the message which this one handles, if a timer lies between them; or else this one. */
+    Step receiver() {
+        return kind == Kind.TIMER && trigger != null && trigger.defers() ? trigger : this;
     }
 
     boolean isStart() {

@@ -9,23 +9,29 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 
 /**
  * The steps at which a failure became visible.
  *
- * @param steps the step that failed, or those that received and answered the operations of the verdict, in order
+ * @param steps the step that failed, or those that received and answered the operations of the verdict, in order. Only
+ *     in a system of roles may there be none
  * @param messages the requests and replies of those steps
  * @param isExact false if the verdict names nothing, so that the last operation stands in
+ * @param end the last step that can have contributed to the failure
  */
-record Symptoms(List<Step> steps, List<Transmission> messages, boolean isExact) {
+record Symptoms(List<Step> steps, List<Transmission> messages, boolean isExact, Step end) {
+    /** The time before the end of a run in which a scenario's final requests are answered. */
+    private static final long FINAL_NANOS = 6_000_000_000L;
+
     private static final Pattern TEXT = Pattern.compile("\"([^\"]{2,})\"");
 
     /** Finds the symptoms in a run that has at least one step. */
     static Symptoms of(Recorder run, List<Blame> blamed) {
         for (var step : run.steps) {
             if (step.has(Effect.Kind.FAILURE)) {
-                return new Symptoms(List.of(step), step.received == null ? List.of() : List.of(step.received), true);
+                return new Symptoms(List.of(step), step.received == null ? List.of() : List.of(step.received), true, step);
             }
         }
         long endNanos = blamed.stream().mapToLong(Blame::completedNanos).max().orElse(Long.MAX_VALUE);
@@ -47,10 +53,17 @@ record Symptoms(List<Step> steps, List<Transmission> messages, boolean isExact) 
                     .ifPresent(named::add);
         }
         boolean isExact = !named.isEmpty();
-        if (!isExact) {
-            requests.reversed().stream()
-                    .filter(request -> request.sentNanos < run.probesFromNanos)
-                    .findFirst()
+        var standIns = requests.reversed().stream()
+                .filter(request -> !isExact && request.sentNanos < run.probesFromNanos);
+        if (!run.hasRoles()) {
+            standIns.findFirst().ifPresent(named::add);
+        } else if (!run.checksFinalState) {
+            // The assertion is probably about the last reply, but only if the run has ended soon after it.
+            long finalNanos = Math.min(run.nowNanos(), run.probesFromNanos) - FINAL_NANOS;
+            ToLongFunction<Transmission> lastNanos = request -> replyTo.apply(request).orElse(request).sentNanos;
+            standIns.filter(request -> lastNanos.applyAsLong(request) >= finalNanos)
+                    .max(Comparator.comparing((Transmission request) -> replyTo.apply(request).isPresent())
+                            .thenComparingLong(lastNanos))
                     .ifPresent(named::add);
         }
         var steps = new TreeSet<Step>(Comparator.comparingInt(step -> step.number));
@@ -60,10 +73,16 @@ record Symptoms(List<Step> steps, List<Transmission> messages, boolean isExact) 
             replyTo.apply(request).ifPresent(messages::add);
             replyTo.apply(request).map(reply -> reply.sender).ifPresent(steps::add);
         }
+        if (run.hasRoles() && (run.checksFinalState || !isExact)) {
+            return new Symptoms(List.copyOf(steps), messages, isExact, run.steps.getLast());
+        }
         if (!isExact && !steps.isEmpty()) {
             aftermath(run.steps, steps.last(), named.getFirst()).ifPresent(steps::add);
         }
-        return new Symptoms(steps.isEmpty() ? List.of(run.steps.getLast()) : List.copyOf(steps), messages, isExact);
+        if (steps.isEmpty()) {
+            steps.add(run.steps.getLast());
+        }
+        return new Symptoms(List.copyOf(steps), messages, isExact, steps.last());
     }
 
     /**
@@ -92,8 +111,9 @@ record Symptoms(List<Step> steps, List<Transmission> messages, boolean isExact) 
                 .anyMatch(reply -> reply.isToClient() && !reply.isIndefinite && step.equals(reply.sender));
     }
 
-    Step failure() {
-        return steps.getLast();
+    /** Returns whether the story continues after the symptoms, because a check at the end of the run has failed. */
+    boolean isOpen() {
+        return !steps.contains(end);
     }
 
     /**
@@ -105,8 +125,8 @@ record Symptoms(List<Step> steps, List<Transmission> messages, boolean isExact) 
         var reached = new TreeSet<>(List.of(""));
         steps.forEach(step -> past.set(step.number));
         for (var step : all.reversed()) {
-            if (step.number <= failure().number
-                    && (past.get(step.number) || reached.contains(step.node) || (!isExact && step.involvesClient()))) {
+            if (step.number <= end.number
+                    && (isOpen() || past.get(step.number) || reached.contains(step.node) || (!isExact && step.involvesClient()))) {
                 past.set(step.number);
                 reached.add(step.node);
                 if (step.trigger != null) {

@@ -18,6 +18,26 @@ final class Text {
         return count + (count == 1 ? " byte" : " bytes");
     }
 
+    /** Returns a text without its numbers and strings, and without what it has in brackets. */
+    static String withoutValues(String text) {
+        var rest = new StringBuilder();
+        int depth = 0;
+        boolean isQuoted = false;
+        for (int i = 0; i < text.length(); i++) {
+            char next = text.charAt(i);
+            if (next == '"' || isQuoted) {
+                isQuoted ^= next == '"';
+            } else if ("([{".indexOf(next) >= 0) {
+                depth++;
+            } else if (")]}".indexOf(next) >= 0) {
+                depth--;
+            } else if (depth == 0 && !Character.isDigit(next)) {
+                rest.append(next);
+            }
+        }
+        return rest.toString();
+    }
+
     static String abridged(CharSequence text, int max) {
         if (text.length() <= max) {
             return text.toString();

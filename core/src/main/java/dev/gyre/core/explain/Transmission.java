@@ -44,6 +44,15 @@ public final class Transmission {
     /** Whether an embedded Raft group has sent the message to a peer. It then only links two steps. */
     boolean isOfRaft;
 
+    /** Whether the application's code or a client has sent this message, or the request that it answers. */
+    boolean isOfApplication;
+
+    /** The request of the application that this message answers. */
+    @Nullable Transmission request;
+
+    /** Whether the application still waits for the reply to this message. */
+    private boolean isAwaited;
+
     /** Creates a message whose sender is unknown. {@link Recorder#sent} creates the others. */
     public Transmission(long sentNanos, String src, String dest, JsonNode json) {
         this.sentNanos = sentNanos;
@@ -73,6 +82,14 @@ public final class Transmission {
         loss = reason;
     }
 
+    /** Records that the sender begins or ceases to wait for the reply. */
+    void setAwaited(boolean awaits) {
+        if (sender != null && awaits != isAwaited) {
+            sender.openRequests += awaits ? 1 : -1;
+        }
+        isAwaited = awaits;
+    }
+
     boolean isFromClient() {
         return isClient(src);
     }
@@ -88,6 +105,10 @@ public final class Transmission {
     /** Returns whether the receiving node had not handled the message by the time of {@code step}. */
     boolean isMissingAt(Step step) {
         return !isToClient() && (deliveries.isEmpty() || deliveries.getFirst().number > step.number);
+    }
+
+    String content() {
+        return body.isEmpty() ? type : type + " " + body;
     }
 
     String summary() {

@@ -17,7 +17,7 @@ public interface LoopObserver {
     default void signalled(Object signal) {}
 
     /** Called when a call has timed out, before its callbacks run. */
-    default void callExpired(String dest) {}
+    default void callExpired(String dest, long id) {}
 
     /** Called when a component guards a promise that it is about to return. */
     default void guarding() {}

@@ -57,7 +57,7 @@ final class PendingCalls {
     private void expire(long id, Duration timeout) {
         var call = waiting.remove(id);
         if (call != null) {
-            node.observer.callExpired(call.dest);
+            node.observer.callExpired(call.dest, id);
             finish(
                     call,
                     new Outcome.Unknown<>(new RpcError(

@@ -186,6 +186,7 @@ public final class SimulatedHistory<I, O> {
                 var verdict = describe(operation) + ": "
                         + Objects.toString(e.getMessage(), "it fails a check").strip();
                 var named = List.of(operation);
+                run.checkReads(List.of());
                 throw new HistoryViolation(
                         verdict, Integer.toString(number), blame(named), guesses(named, input -> "", false), e);
             }

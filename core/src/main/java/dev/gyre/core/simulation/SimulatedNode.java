@@ -794,6 +794,25 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         }
 
         @Override
+        public Consumer<Outcome<?>> requests(String verb, Object request) {
+            return (recorder == null ? Inspector.NONE : recorder).requests(verb, request);
+        }
+
+        @Override
+        public void applies(Object machine, long index, Object command, @Nullable Object reply) {
+            if (recorder != null) {
+                recorder.applies(machine, index, command, reply);
+            }
+        }
+
+        @Override
+        public void notifies(String what, Object value) {
+            if (recorder != null) {
+                recorder.notifies(what, value);
+            }
+        }
+
+        @Override
         public void runs(Object code) {
             audit.inspect(code.getClass());
         }

@@ -211,6 +211,7 @@ public final class SimulationRun<M> {
      */
     public <T> T service(String node, Class<T> type) {
         var running = cluster.node(node);
+        checkReads(List.of(node));
         return running.parts().values().stream()
                 .flatMap(part -> part.get().stream())
                 .filter(type::isInstance)
@@ -328,7 +329,10 @@ public final class SimulationRun<M> {
      * assertion may make calls and register further assertions, which run when those calls have completed.
      */
     public void check(Runnable assertion) {
-        checks.add(assertion);
+        checks.add(() -> {
+            timeline.recorder().ifPresent(recorder -> recorder.checkBegins());
+            assertion.run();
+        });
     }
 
     /**
@@ -398,6 +402,11 @@ public final class SimulationRun<M> {
     void checkSafety(Runnable assertion) {
         check(assertion);
         safetyChecks.add(assertion);
+    }
+
+    /** Tells the report that the current check depends on the final state of the system, and of which nodes if that is known. */
+    void checkReads(List<String> nodes) {
+        timeline.recorder().ifPresent(recorder -> recorder.checkReads(nodes));
     }
 
     /** Returns the time of the script, which stands still during a long outage. */

@@ -145,7 +145,12 @@ public final class ClientCore<C, R> {
     }
 
     public Promise<R> submit(byte[] command, Duration timeout) {
-        return promise(commands::submit, command, timeout, this::decode);
+        return submit(command, timeout, outcome -> {});
+    }
+
+    /** Submits a command, and shows its outcome to {@code observer} before the promise gets it. */
+    public Promise<R> submit(byte[] command, Duration timeout, Consumer<Outcome<?>> observer) {
+        return promise(commands::submit, command, timeout, this::decode, observer);
     }
 
     public void query(Submission query) {
@@ -153,14 +158,20 @@ public final class ClientCore<C, R> {
     }
 
     public Promise<Indexed<R>> query(byte[] command, Duration timeout) {
-        return promise(queries::submit, command, timeout, this::decodeIndexed);
+        return query(command, timeout, outcome -> {});
+    }
+
+    /** Submits a query, and shows its outcome to {@code observer} before the promise gets it. */
+    public Promise<Indexed<R>> query(byte[] command, Duration timeout, Consumer<Outcome<?>> observer) {
+        return promise(queries::submit, command, timeout, this::decodeIndexed, outcome -> observer.accept(outcome.map(Indexed::value)));
     }
 
     private <T> Promise<T> promise(
             Consumer<Submission> sender,
             byte[] command,
             Duration timeout,
-            Function<Answer.Applied, Outcome<T>> decoder) {
+            Function<Answer.Applied, Outcome<T>> decoder,
+            Consumer<? super Outcome<T>> observer) {
         var reply = Promise.fallible(new Promise<T>());
         sender.accept(new Submission(command, timeout) {
             @Override
@@ -171,6 +182,7 @@ public final class ClientCore<C, R> {
                     if (seemsRenamed(result)) {
                         learnReplies().whenDone(done -> reply.complete(outcome.flatMap(decoder)));
                     } else {
+                        observer.accept(result);
                         reply.complete(result);
                     }
                 });

@@ -5,6 +5,7 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.explain.Inspector;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.replica.NodeLead;
 import dev.gyre.replica.client.ClientCore;
@@ -57,7 +58,7 @@ public final class FencedLead<C, R> implements NodeLead<C, R> {
             return refusal();
         }
         unanswered++;
-        var reply = client.submit(bytes, ClientCore.DEFAULT_TIMEOUT);
+        var reply = client.submit(bytes, ClientCore.DEFAULT_TIMEOUT, Inspector.of(node).requests("submits", command));
         reply.whenDone(outcome -> {
             unanswered--;
             closeIfFinished();
@@ -67,6 +68,7 @@ public final class FencedLead<C, R> implements NodeLead<C, R> {
 
     /** Reports the end of the period to the task. */
     void end() {
+        Inspector.of(node).notifies("the lead ends, whose fencing token is", fencingToken());
         end.complete(new Outcome.Ok<>(endReason().orElseThrow()));
         closeIfFinished();
     }

@@ -78,6 +78,7 @@ public final class NodeTask<C, R> extends LeaderTask {
             returned();
             return;
         }
+        Inspector.of(node).notifies("the leader's task starts with the fencing token", lead.fencingToken());
         Promise<?> work;
         try {
             work = Objects.requireNonNull(task.start(lead), "the leader's task has returned null instead of a promise");

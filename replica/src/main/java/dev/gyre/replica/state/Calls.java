@@ -249,8 +249,10 @@ final class Calls<C, R> {
         try {
             reply = machine.apply(command, context);
         } catch (RpcError refusal) {
+            reporter.inspector().applies(machine, context.index(), command, refusal);
             return Answer.Refused.by(refusal.code(), refusal.text());
         }
+        reporter.inspector().applies(machine, context.index(), command, reply);
         if (reply == null && !codecs.replyType().hasRawClass(Void.class)) {
             reporter.threw("the machine", new NullPointerException("its reply is null"));
             return unsendable("it is null");

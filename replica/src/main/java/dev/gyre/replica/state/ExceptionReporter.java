@@ -19,6 +19,10 @@ public final class ExceptionReporter {
         this.inspector = inspector;
     }
 
+    Inspector inspector() {
+        return inspector;
+    }
+
     /**
      * Reports an exception, unless it is a refusal or comes from the node's storage, which a simulation makes fail.
      *
