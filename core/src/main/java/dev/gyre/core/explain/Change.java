@@ -39,6 +39,11 @@ record Change(
         return path.startsWith("state(");
     }
 
+    /** Returns whether a replica appears or disappears, as it does in a restart. */
+    boolean isOfWholeMachine() {
+        return isReplicated() && path.endsWith(")");
+    }
+
     /** Returns whether this raises a natural number, or adds one as an entry. */
     boolean isIncrease() {
         var from = Objects.requireNonNullElse(before, "0");

@@ -12,7 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The values of a verdict and of its operations, such as ids, keys and amounts, each with a weight of at most 1.
+ * The values of a verdict and of its operations, such as ids, keys and amounts, each with a weight. The step that
+ * has the best of them weighs 1, unless they are all weak.
  *
  * <p>A value weighs more the fewer steps have it. It counts both alone and with the name of its field, as in {@code id=9},
  * because a small number alone is mostly a coincidence. A verdict that lists whole collections mentions most values equally
@@ -69,6 +70,8 @@ final class Clues {
         clues.weights.replaceAll((value, weight) -> weight
                 * (SMALL_NUMBER.matcher(value).matches() ? WEAK : 1)
                 * Math.min(1, SPECIFIC_STEPS / stepCounts.getOrDefault(value, 1)));
+        double best = valuesByStep.values().stream().mapToDouble(values -> clues.weightOf(values.stream())).max().orElse(0);
+        clues.weights.replaceAll((value, weight) -> weight / Math.max(best, WEAK));
         valuesByStep.forEach((step, values) -> clues.steps.put(step, clues.weightOf(values.stream())));
         return clues;
     }

@@ -157,9 +157,9 @@ public final class ConsoleReport {
     private static String title(Step step) {
         var message = step.received;
         if (message != null) {
-            var request = step.hasFailedRequest ? message.request : null;
-            return (request == null ? "" : request.summary() + " gets ")
-                    + Text.abridged(message.content(), WIDTH - WIDTH / 4) + " from " + message.src;
+            var request = step.hasFailedRequest || message.body.isEmpty() ? message.request : null;
+            return Text.abridged(message.content(), CHANGE_WIDTH) + " from " + message.src
+                    + (request == null ? "" : " for " + request.summary());
         }
         var setter = step.trigger;
         if (setter == null || step.timerSetAt.isEmpty()) {
@@ -257,6 +257,6 @@ public final class ConsoleReport {
     }
 
     private String fitted(String start, String rest) {
-        return Text.abridged(start, Math.max(hasRoles ? width / 2 : width / 3, width - rest.length())) + rest;
+        return Text.abridged(start, Math.max(hasRoles ? width * 2 / 3 : width / 3, width - rest.length())) + rest;
     }
 }

@@ -89,7 +89,9 @@ public final class Explanation {
     /** Returns the {@link #changes} without counters and clocks. A clock that a restart resets may be a lease, so it stays. */
     List<Change> tellingChanges(Step step) {
         return changes(step).stream()
-                .filter(change -> !run.hasRoles() || !Habits.isGyres(step, change) || (step.equals(failure) && !symptoms.isOpen() && change.isReplicated()))
+                .filter(change -> !run.hasRoles()
+                        || !Habits.isGyres(step, change)
+                        || (step.has(Effect.Kind.FAILURE) && change.isReplicated()))
                 .filter(change -> focus.contains(change)
                         || !(habits.isCounter(change) || (habits.isClock(change) && step.kind != Step.Kind.RESTART)))
                 .toList();

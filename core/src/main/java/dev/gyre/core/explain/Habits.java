@@ -155,7 +155,7 @@ final class Habits {
     /** Returns whether a change is the work of Raft, of the recovery of a replica, or of the limits of a snapshot. */
     static boolean isGyres(Step step, Change change) {
         return change.isOfRaft()
-                || (change.isReplicated() && (step.isStart() || step.isCatchingUp || change.path().endsWith(")")))
+                || (change.isReplicated() && (step.isStart() || step.isCatchingUp || change.isOfWholeMachine()))
                 || Snapshot.NOT_SHOWN.equals(change.after());
     }
 

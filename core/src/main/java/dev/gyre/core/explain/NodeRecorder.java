@@ -59,12 +59,10 @@ public final class NodeRecorder implements LoopObserver, Inspector {
     private int restarts;
     private long valuesRead;
 
-    /** Whether the node's machines report their commands, and whether the current step is the first to apply one. */
-    private boolean hasApplied;
-
+    /** Whether the current step is the first of any replica to apply a command. */
     private boolean appliesFirst;
 
-    /** The index of the last command that another replica had applied before this one. */
+    /** The index of the last command of the current step that another replica had applied before, or -1. */
     private long repeatedIndex = -1;
 
     /** The lines of the current step that last created or rethrew an error reply. */
@@ -115,7 +113,8 @@ public final class NodeRecorder implements LoopObserver, Inspector {
             groups.forEach((name, summary) -> summary.forEach((key, value) -> all.put(name + "." + key, value)));
             var next = run.snapshot(all, valuesRead);
             valuesRead += next.size();
-            step.isCatchingUp = hasApplied && !appliesFirst;
+            step.isCatchingUp = repeatedIndex >= 0 && !appliesFirst;
+            repeatedIndex = -1;
             appliesFirst = false;
             step.isFirstKept = !hasKeptStep && !step.isStart();
             hasKeptStep = true;
@@ -246,7 +245,6 @@ public final class NodeRecorder implements LoopObserver, Inspector {
 
     @Override
     public void applies(Object machine, long index, Object command, @Nullable Object reply) {
-        hasApplied = true;
         if (!hasRoom()) {
             return;
         }
@@ -376,7 +374,7 @@ public final class NodeRecorder implements LoopObserver, Inspector {
                     .filter(effect -> request.equals(effect.message()))
                     .flatMap(effect -> effect.stack().stream())
                     .toList();
-            callback(request.summary() + " to " + dest + " times out", stack).ifPresent(step -> {
+            callback(text + ": " + Text.abridged(request.content(), SIGNAL_MAX), stack).ifPresent(step -> {
                 step.hasFailedRequest = true;
                 step.causes.add(caller);
             });

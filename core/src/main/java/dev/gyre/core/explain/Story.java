@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -37,21 +38,23 @@ final class Story {
 
     private final Map<Step, List<Link>> links = new LinkedHashMap<>();
     private final Map<Step, List<Change>> changes = new LinkedHashMap<>();
+    /** The last change of each entry of a replicated state, on the replica that was ahead. */
+    private final Map<String, Change> newest = new LinkedHashMap<>();
+
     private final Focus focus;
 
     Story(List<Step> all, Symptoms symptoms, Habits habits, Focus focus) {
         this.focus = focus;
-        var firstReplicas = new LinkedHashMap<String, String>();
         var lastChanges = new LinkedHashMap<String, Step>();
         var writers = new LinkedHashMap<String, Step>();
         for (var step : all) {
+            boolean opens = step.changes.stream().anyMatch(Change::isOfWholeMachine);
             var own = habits.essential(step).stream()
                     .filter(change -> !change.isReplicated()
                             || step.has(Effect.Kind.CALLBACK)
-                            || firstReplicas
-                                    .computeIfAbsent(change.path() + " " + change.after(), absent -> step.node)
-                                    .equals(step.node))
+                            || (!opens && continuesNewest(step, change)))
                     .toList();
+            own.stream().filter(Change::isReplicated).forEach(change -> newest.put(entryOf(step, change), change));
             if (step.kind == Step.Kind.FAULT) {
                 faults.add(step);
             } else if (symptoms.steps().contains(step)
@@ -66,6 +69,20 @@ final class Story {
                         .forEach(entry -> link(step, writers.put(entry, step), SAME_ENTRY, SAME_ENTRY));
             }
         }
+    }
+
+    /** Returns whether a replica changes the newest value of an entry, rather than following another replica. */
+    private boolean continuesNewest(Step step, Change change) {
+        var last = newest.get(entryOf(step, change));
+        return last == null || Objects.equals(last.after(), change.before());
+    }
+
+    private static String ownerOf(Step step, Change change) {
+        return change.isReplicated() ? Recorder.roleOf(step.node) : step.node;
+    }
+
+    private static String entryOf(Step step, Change change) {
+        return ownerOf(step, change) + " " + change.path();
     }
 
     private static boolean runsApplication(Step step) {
@@ -100,11 +117,10 @@ final class Story {
 
     /** Returns names for what a change concerns. The elements of a list move, so they are known by their values. */
     private Stream<String> entries(Step step, Change change) {
-        var owner = change.isReplicated() ? Recorder.roleOf(step.node) : step.node;
         return focus.isOfList(change)
                 ? Stream.concat(Stream.ofNullable(change.before()), Stream.ofNullable(change.after()))
-                        .map(value -> owner + " " + change.field() + value)
-                : Stream.of(owner + " " + change.path());
+                        .map(value -> ownerOf(step, change) + " " + change.field() + value)
+                : Stream.of(entryOf(step, change));
     }
 
     private void link(Step later, @Nullable Step earlier, double backwards, double forwards) {

@@ -26,7 +26,7 @@ final class Trail {
     private static final int FAULTS_MAX = 8;
 
     /** The relevance of the last change of a field on a node that the check has read. */
-    private static final double CHECKED = 0.4;
+    private static final double CHECKED = 0.3;
 
     /** The merit of a step whose shape is unique. */
     private static final double RARE = 0.25;
@@ -40,13 +40,17 @@ final class Trail {
     /** The factor for a step that does nothing with its event. */
     private static final double PASSIVE = 0.4;
 
-    /** The factor for the second example of a shape, if it is fully relevant. The third gets half of it, and so on. */
-    private static final double REPEATED = 0.5;
+    /** The weight of the clues in a step from which it is told apart from others of its shape by its values. */
+    private static final double IMPORTANT = 0.6;
+
+    /** How much a better step of the same shape counts against a step if their values differ. Otherwise it counts 1. */
+    private static final double OTHER_DEED = 0.3;
 
     /** The merit below which a step would only distract. */
     private static final double MERIT_MIN = 0.12;
 
     private static final double SECOND_NANOS = 1e9;
+    private static final Comparator<Story.Link> STRONGEST_FIRST = Comparator.comparingDouble(link -> -link.strength());
 
     private final Story story;
     private final Symptoms symptoms;
@@ -60,11 +64,13 @@ final class Trail {
         this.symptoms = symptoms;
         this.clues = clues;
         this.remarks = remarks;
-        var sources = new PriorityQueue<>(Comparator.comparingDouble((Story.Link link) -> -link.strength()));
+        var sources = new PriorityQueue<>(STRONGEST_FIRST);
         var lastChanges = new TreeMap<String, Step>();
+        // The last changes of a node that serves everyone are a poor guess if the operation's own values can be followed.
+        boolean hasValues = symptoms.isExact() && story.steps().stream().anyMatch(step -> !symptoms.steps().contains(step) && clues.weightOf(step) >= IMPORTANT);
         for (var step : story.steps()) {
             sources.add(new Story.Link(step, symptoms.steps().contains(step) ? 1 : clues.weightOf(step)));
-            if (checkedNodes.contains(step.node) || clues.names(step.node)) {
+            if ((checkedNodes.contains(step.node) && !hasValues) || clues.names(step.node)) {
                 story.changesOf(step).forEach(change -> lastChanges.put(step.node + " " + change.field(), step));
             }
         }
@@ -85,26 +91,7 @@ final class Trail {
         symptoms.steps().reversed().stream().limit(STEPS_MAX / 2).forEach(picked::add);
         int marked = picked.size();
 
-        var shapes = new LinkedHashMap<Set<String>, List<Step>>();
-        for (var step : List.copyOf(story.steps()).reversed()) {
-            shapes.computeIfAbsent(story.shapeOf(step, clues), absent -> new ArrayList<>()).add(step);
-        }
-        long anchorNanos = symptoms.steps().isEmpty() && !relevance.isEmpty()
-                ? relevance.keySet().iterator().next().atNanos
-                : (symptoms.steps().isEmpty() ? symptoms.end() : symptoms.steps().getLast()).atNanos;
-        var candidates = new ArrayList<Story.Link>();
-        for (var alike : shapes.values()) {
-            var merits = new LinkedHashMap<Step, Double>();
-            alike.forEach(step -> merits.put(step, merit(step, alike.size(), anchorNanos)));
-            alike.sort(Comparator.comparing((Step step) -> !picked.contains(step))
-                    .thenComparingDouble(step -> -merits.getOrDefault(step, 0.0)));
-            for (int rank = 0; rank < alike.size(); rank++) {
-                double merit = merits.getOrDefault(alike.get(rank), 0.0);
-                candidates.add(new Story.Link(alike.get(rank), rank == 0 ? merit : merit * Math.min(merit, 1) * REPEATED / rank));
-            }
-        }
-        candidates.sort(Comparator.comparingDouble(candidate -> -candidate.strength()));
-        for (var candidate : candidates) {
+        for (var candidate : candidates()) {
             if (picked.size() + faults < STEPS_MAX && candidate.strength() >= MERIT_MIN) {
                 picked.add(candidate.to());
             }
@@ -123,8 +110,47 @@ final class Trail {
                 .toList();
     }
 
+    /** Returns the steps with their merits, the highest first. A step's merit is less for each better one of its shape. */
+    private List<Story.Link> candidates() {
+        var shapes = new LinkedHashMap<Set<String>, List<Step>>();
+        for (var step : List.copyOf(story.steps()).reversed()) {
+            shapes.computeIfAbsent(story.shapeOf(step, clues), absent -> new ArrayList<>()).add(step);
+        }
+        var anchor = symptoms.steps().isEmpty()
+                ? relevance.keySet().stream().findFirst().orElse(symptoms.end())
+                : symptoms.steps().getLast();
+        var candidates = new ArrayList<Story.Link>();
+        for (var alike : shapes.values()) {
+            var examples = alike.stream()
+                    .map(step -> new Story.Link(step, merit(step, alike.size(), anchor.atNanos)))
+                    .sorted(STRONGEST_FIRST)
+                    .toList();
+            var deeds = new TreeMap<String, Integer>();
+            for (var example : examples) {
+                var step = example.to();
+                boolean isFirst = deeds.isEmpty();
+                int repetitions = deeds.merge(deedOf(step), 1, Integer::sum) - 1;
+                double factor = relevanceOf(step) / (1 + repetitions + (deeds.size() - 1) * OTHER_DEED);
+                candidates.add(new Story.Link(step, example.strength() * (isFirst ? 1 : factor)));
+            }
+        }
+        candidates.sort(STRONGEST_FIRST);
+        return candidates;
+    }
+
+    /** Returns what a step does with the verdict's values, or the empty string if it has none of the important ones. */
+    private String deedOf(Step step) {
+        return clues.weightOf(step) < IMPORTANT
+                ? ""
+                : story.textsOf(step).max(Comparator.comparingDouble(clues::weightOf)).orElse("");
+    }
+
+    private double relevanceOf(Step step) {
+        return relevance.getOrDefault(step, 0.0);
+    }
+
     private double merit(Step step, int alike, long anchorNanos) {
-        double merit = relevance.getOrDefault(step, 0.0)
+        double merit = relevanceOf(step)
                 + (step.callbacks().size() > 1 ? 0 : RARE / alike)
                 + NEAR / (1 + Math.abs(step.atNanos - anchorNanos) / SECOND_NANOS);
         if (clues.names(step.node)) {
@@ -143,7 +169,7 @@ final class Trail {
     private double closeness(Step fault, Set<Step> picked) {
         return picked.stream()
                 .filter(step -> step.number > fault.number)
-                .mapToDouble(step -> relevance.getOrDefault(step, 0.0) / (1 + (step.atNanos - fault.atNanos) / SECOND_NANOS))
+                .mapToDouble(step -> relevanceOf(step) / (1 + (step.atNanos - fault.atNanos) / SECOND_NANOS))
                 .sum();
     }
 }
