@@ -97,7 +97,8 @@ public final class NodeClient<C, R> {
                     "a client needs the ids of one or more members, each of them once, but was given " + members);
         }
         return new NodeClient<>(
-                new ClientCore<>(new ServiceTransport(node, List.copyOf(members)), Wire.MAIN, spec.codecs()), Inspector.of(node));
+                new ClientCore<>(new ServiceTransport(node, List.copyOf(members)), Wire.MAIN, spec.codecs()),
+                Inspector.of(node));
     }
 
     /** Applies a command exactly once, as {@link ReplicaClient#submit(Object)} does. */
@@ -107,7 +108,8 @@ public final class NodeClient<C, R> {
 
     /** Applies a command exactly once, as {@link ReplicaClient#submit(Object, Duration)} does. */
     public Promise<R> submit(C command, Duration timeout) {
-        return core.submit(core.encode(command), ClientCore.requirePositive(timeout), inspector.requests("submits", command));
+        return core.submit(
+                core.encode(command), ClientCore.requirePositive(timeout), inspector.requests("submits", command));
     }
 
     /** Applies a query, as {@link ReplicaClient#query(Object)} does. */
@@ -144,10 +146,11 @@ public final class NodeClient<C, R> {
      * @since 0.4.0
      */
     public void onSessionState(ObjLongConsumer<SessionState> listener) {
-        core.monitor().addListener((state, session) -> core.transport().soon(() -> {
-            inspector.notifies("the session is", state);
-            listener.accept(state, session);
-        }));
+        core.monitor()
+                .addListener((state, session) -> core.transport().soon(() -> {
+                    inspector.notifies("the session is", state);
+                    listener.accept(state, session);
+                }));
     }
 
     /**

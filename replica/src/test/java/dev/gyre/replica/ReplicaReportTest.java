@@ -3,8 +3,8 @@ package dev.gyre.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.Event;
+import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.SimulatedRole;
 import dev.gyre.core.simulation.Simulation;
@@ -38,11 +38,13 @@ class ReplicaReportTest {
     @EveryCommit
     void commandAppearsWhereItIsSubmittedAppliedAndAnsweredWithoutGyresMessages() {
         var spec = ReplicaSpec.of(Account.class, Account::new);
-        var ledger = SimulatedRole.of("ledger", ReplicaProtocol.class, ReplicaService.factory(spec)).nodes(3);
+        var ledger = SimulatedRole.of("ledger", ReplicaProtocol.class, ReplicaService.factory(spec))
+                .nodes(3);
         ServiceFactory<Msg, Void> api = node -> {
             var client = NodeClient.of(node, ledger.nodeIds(), spec);
             return (event, network) -> {
-                if (event instanceof Event.Received<Msg, Void>(var message) && message.payload() instanceof Deposit it) {
+                if (event instanceof Event.Received<Msg, Void>(var message)
+                        && message.payload() instanceof Deposit it) {
                     client.submit(new Credit(it.cents())).whenOk(cents -> network.reply(message, new Balance(cents)));
                 }
             };
@@ -55,11 +57,17 @@ class ReplicaReportTest {
                 .seeds(List.of(1L))
                 .shrinkRuns(0);
 
-        var failure = assertThrows(SimulationFailure.class, () -> system.test(run -> {
-            var history = run.<Long, Balance>history();
-            run.after(Duration.ofSeconds(2), () -> history.record(150L, run.client().call("api0", new Deposit(150), Balance.class, Duration.ofSeconds(3))));
-            history.checkEach(it -> assertThat(it.outcome().orThrow()).isEqualTo(new Balance(150)));
-        }));
+        var failure = assertThrows(
+                SimulationFailure.class,
+                () -> system.test(run -> {
+                    var history = run.<Long, Balance>history();
+                    run.after(
+                            Duration.ofSeconds(2),
+                            () -> history.record(
+                                    150L,
+                                    run.client().call("api0", new Deposit(150), Balance.class, Duration.ofSeconds(3))));
+                    history.checkEach(it -> assertThat(it.outcome().orThrow()).isEqualTo(new Balance(150)));
+                }));
 
         assertThat(failure.getMessage())
                 .containsSubsequence(

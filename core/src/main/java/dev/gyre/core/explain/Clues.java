@@ -56,11 +56,15 @@ final class Clues {
             values.forEach(value -> stepCounts.merge(value, 1, Integer::sum));
             valuesByStep.put(step, values);
         }
-        var text = LONG_SUFFIX.matcher(REFERENCE.matcher(verdict).replaceAll("")).replaceAll("");
+        var text =
+                LONG_SUFFIX.matcher(REFERENCE.matcher(verdict).replaceAll("")).replaceAll("");
         var mentions = new TreeMap<String, Integer>();
         values(text, /* quotesStrings= */ false).forEach(value -> mentions.merge(value, 1, Integer::sum));
         var clues = new Clues();
-        story.steps().stream().map(step -> step.node).filter(mentions::containsKey).forEach(clues.nodes::add);
+        story.steps().stream()
+                .map(step -> step.node)
+                .filter(mentions::containsKey)
+                .forEach(clues.nodes::add);
         mentions.keySet().retainAll(stepCounts.keySet());
         int usual = usualCount(mentions);
         mentions.forEach((value, count) -> clues.weights.put(value, count == usual ? WEAK : 1));
@@ -70,7 +74,10 @@ final class Clues {
         clues.weights.replaceAll((value, weight) -> weight
                 * (SMALL_NUMBER.matcher(value).matches() ? WEAK : 1)
                 * Math.min(1, SPECIFIC_STEPS / stepCounts.getOrDefault(value, 1)));
-        double best = valuesByStep.values().stream().mapToDouble(values -> clues.weightOf(values.stream())).max().orElse(0);
+        double best = valuesByStep.values().stream()
+                .mapToDouble(values -> clues.weightOf(values.stream()))
+                .max()
+                .orElse(0);
         clues.weights.replaceAll((value, weight) -> weight / Math.max(best, WEAK));
         valuesByStep.forEach((step, values) -> clues.steps.put(step, clues.weightOf(values.stream())));
         return clues;
@@ -122,7 +129,9 @@ final class Clues {
 
     /** Returns the weight of the best value, and a little for the others, so that a long list gains nothing by its length. */
     private double weightOf(Stream<String> values) {
-        var all = values.distinct().mapToDouble(value -> weights.getOrDefault(value, 0.0)).summaryStatistics();
+        var all = values.distinct()
+                .mapToDouble(value -> weights.getOrDefault(value, 0.0))
+                .summaryStatistics();
         double best = Math.max(0, all.getMax());
         return best * (1 - WEAK) + WEAK * Math.min(best, all.getSum() - best);
     }

@@ -86,7 +86,8 @@ public final class ConsoleReport {
                 Locale.ROOT, "%s %-5s %9s  %s", mark(step), "#" + step.number, Text.seconds(step.atNanos), event);
         var origin = callback.map(Effect::stack).orElse(hasRoles ? step.timerSetAt : List.of());
         boolean hasLines = step.effects.stream()
-                .anyMatch(effect -> !effect.stack().isEmpty() && (effect.message() != null || effect.kind() == Effect.Kind.CALL));
+                .anyMatch(effect ->
+                        !effect.stack().isEmpty() && (effect.message() != null || effect.kind() == Effect.Kind.CALL));
         lines.add(fitted(
                 heading,
                 (origin.isEmpty() || hasLines ? "" : "  from " + places(origin, FRAMES_MAX))
@@ -101,7 +102,8 @@ public final class ConsoleReport {
         var others = step.effects.stream()
                 .filter(effect -> !callback.equals(Optional.of(effect)))
                 .toList();
-        effects(step, others, isDetailed ? EFFECTS_MAX : isRestart ? 0 : 1).forEach(group -> lines.add(describe(group)));
+        effects(step, others, isDetailed ? EFFECTS_MAX : isRestart ? 0 : 1)
+                .forEach(group -> lines.add(describe(group)));
         return lines;
     }
 
@@ -114,7 +116,8 @@ public final class ConsoleReport {
     }
 
     private double weight(Effect effect) {
-        boolean isSymptom = hasRoles && explanation.symptoms.messages().stream().anyMatch(message -> message.equals(effect.message()));
+        boolean isSymptom = hasRoles
+                && explanation.symptoms.messages().stream().anyMatch(message -> message.equals(effect.message()));
         return isSymptom ? 1 : explanation.clues.weightOf(effect.content());
     }
 
@@ -166,7 +169,9 @@ public final class ConsoleReport {
             return step.label;
         }
         var delay = Text.duration(step.atNanos - setter.atNanos);
-        return setter.defers() ? title(setter) + ", after a timer of " + delay : step.label.replace(" lambda", "") + ", set " + delay + " ago";
+        return setter.defers()
+                ? title(setter) + ", after a timer of " + delay
+                : step.label.replace(" lambda", "") + ", set " + delay + " ago";
     }
 
     /** Returns the most telling effects in their order. Those of one line of code, such as a broadcast, are grouped. */
@@ -224,7 +229,9 @@ public final class ConsoleReport {
                 .distinct()
                 .collect(Collectors.joining(", "));
         return fitted(
-                INDENT + "sends " + (hasRoles ? effect.content() : effect.message().summary()), " to " + Text.abridged(receivers, WIDTH / 3) + more + places);
+                INDENT + "sends "
+                        + (hasRoles ? effect.content() : effect.message().summary()),
+                " to " + Text.abridged(receivers, WIDTH / 3) + more + places);
     }
 
     private String fate(Transmission message) {

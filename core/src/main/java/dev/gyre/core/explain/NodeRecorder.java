@@ -374,10 +374,11 @@ public final class NodeRecorder implements LoopObserver, Inspector {
                     .filter(effect -> request.equals(effect.message()))
                     .flatMap(effect -> effect.stack().stream())
                     .toList();
-            callback(text + ": " + Text.abridged(request.content(), SIGNAL_MAX), stack).ifPresent(step -> {
-                step.hasFailedRequest = true;
-                step.causes.add(caller);
-            });
+            callback(text + ": " + Text.abridged(request.content(), SIGNAL_MAX), stack)
+                    .ifPresent(step -> {
+                        step.hasFailedRequest = true;
+                        step.causes.add(caller);
+                    });
         } else if (!isNamed) {
             add(new Effect(Effect.Kind.SIGNAL, text, List.of()));
         }

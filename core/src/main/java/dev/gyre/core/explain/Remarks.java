@@ -181,12 +181,14 @@ final class Remarks {
             step.effects.stream()
                     .filter(effect -> !effect.stack().isEmpty()
                             && (effect.message() == null
-                                    ? effect.kind() == Effect.Kind.CALL && !effect.text().startsWith("queries ")
+                                    ? effect.kind() == Effect.Kind.CALL
+                                            && !effect.text().startsWith("queries ")
                                     : effect.message().inReplyTo < 0)
                             && !effect.content().equals(effect.type()))
                     .map(effect -> Recorder.roleOf(step.node) + " " + effect.content())
                     .distinct()
-                    .forEach(request -> senders.computeIfAbsent(request, absent -> new ArrayList<>()).add(step));
+                    .forEach(request -> senders.computeIfAbsent(request, absent -> new ArrayList<>())
+                            .add(step));
         }
         senders.values().stream()
                 .filter(all -> all.size() <= REPETITIONS_MAX)
@@ -213,7 +215,10 @@ final class Remarks {
         var failure = steps.getLast();
         for (var step : steps) {
             for (var message : step.node.equals(failure.node) ? List.<Transmission>of() : step.sent()) {
-                if (message.dest.equals(failure.node) && (message.isOfApplication || !habits.hasRoles) && message.isMissingAt(failure) && !habits.isRoutine(step)) {
+                if (message.dest.equals(failure.node)
+                        && (message.isOfApplication || !habits.hasRoles)
+                        && message.isMissingAt(failure)
+                        && !habits.isRoutine(step)) {
                     add(
                             step,
                             Kind.MISSING,

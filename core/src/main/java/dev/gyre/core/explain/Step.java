@@ -87,7 +87,9 @@ final class Step {
     }
 
     List<Effect> callbacks() {
-        return effects.stream().filter(effect -> effect.kind() == Effect.Kind.CALLBACK).toList();
+        return effects.stream()
+                .filter(effect -> effect.kind() == Effect.Kind.CALLBACK)
+                .toList();
     }
 
     boolean has(Effect.Kind wanted) {

@@ -93,7 +93,9 @@ final class Story {
     private static boolean isOfApplication(Effect effect) {
         return switch (effect.kind()) {
             case CALLBACK, FAILURE -> true;
-            case SEND -> !effect.stack().isEmpty() || (effect.message() != null && effect.message().isToClient());
+            case SEND ->
+                !effect.stack().isEmpty()
+                        || (effect.message() != null && effect.message().isToClient());
             case CALL, WRITE -> !effect.stack().isEmpty();
             case SYNC, TIMER, SIGNAL, LOG -> false;
         };
@@ -148,36 +150,41 @@ final class Story {
         return !changesOf(step).isEmpty()
                 || step.effects.stream()
                         .anyMatch(effect -> isOfApplication(effect)
-                                && (effect.kind() != Effect.Kind.CALLBACK || effect.stack().isEmpty()));
+                                && (effect.kind() != Effect.Kind.CALLBACK
+                                        || effect.stack().isEmpty()));
     }
 
     /** Returns the texts with the values that a step has received, sent and changed. An index of a list is not a value. */
     Stream<String> textsOf(Step step) {
-                var messages = Stream.ofNullable(step.receiver().received)
+        var messages = Stream.ofNullable(step.receiver().received)
                 .filter(message -> message.isOfApplication)
                 .flatMap(message -> Stream.concat(
                         Stream.of(message), Stream.ofNullable(step.hasFailedRequest ? message.request : null)))
                 .map(message -> message.body);
         var effects = step.effects.stream().filter(Story::isOfApplication).map(Effect::content);
         var values = changesOf(step).stream()
-                .map(change -> (focus.isOfList(change) ? "" : change.path().replaceAll("\\[([^]]*)]", " \"$1\""))
-                        + " " + change.before() + " " + change.after());
+                .map(change -> (focus.isOfList(change) ? "" : change.path().replaceAll("\\[([^]]*)]", " \"$1\"")) + " "
+                        + change.before() + " " + change.after());
         return Stream.of(messages, effects, values).flatMap(texts -> texts);
     }
 
     /** Returns a step without its node and values. Steps of equal shape probably took the same path through the code. */
     Set<String> shapeOf(Step step, Clues clues) {
         var shape = new TreeSet<>(List.of(Recorder.roleOf(step.node) + " " + step.hasFailedRequest + step.isStart()));
-                var callbacks = step.callbacks();
+        var callbacks = step.callbacks();
         if (callbacks.size() > 1) { // batches come in too many combinations
-            shape.add(Collections.max(callbacks, Comparator.comparingDouble(callback -> clues.weightOf(callback.text()))).type());
+            shape.add(
+                    Collections.max(callbacks, Comparator.comparingDouble(callback -> clues.weightOf(callback.text())))
+                            .type());
             return shape;
         }
         var message = step.receiver().received;
         if (message != null && message.isOfApplication) {
             shape.add("gets " + message.type + " " + (message.request == null ? "" : message.request.type));
         }
-        step.effects.stream().filter(Story::isOfApplication).forEach(effect -> shape.add(effect.type() + effect.stack()));
+        step.effects.stream()
+                .filter(Story::isOfApplication)
+                .forEach(effect -> shape.add(effect.type() + effect.stack()));
         changesOf(step).forEach(change -> shape.add(change.field() + (change.after() == null ? " removed" : "")));
         return shape;
     }

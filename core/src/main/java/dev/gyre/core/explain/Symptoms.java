@@ -31,7 +31,8 @@ record Symptoms(List<Step> steps, List<Transmission> messages, boolean isExact, 
     static Symptoms of(Recorder run, List<Blame> blamed) {
         for (var step : run.steps) {
             if (step.has(Effect.Kind.FAILURE)) {
-                return new Symptoms(List.of(step), step.received == null ? List.of() : List.of(step.received), true, step);
+                return new Symptoms(
+                        List.of(step), step.received == null ? List.of() : List.of(step.received), true, step);
             }
         }
         long endNanos = blamed.stream().mapToLong(Blame::completedNanos).max().orElse(Long.MAX_VALUE);
@@ -53,16 +54,18 @@ record Symptoms(List<Step> steps, List<Transmission> messages, boolean isExact, 
                     .ifPresent(named::add);
         }
         boolean isExact = !named.isEmpty();
-        var standIns = requests.reversed().stream()
-                .filter(request -> !isExact && request.sentNanos < run.probesFromNanos);
+        var standIns =
+                requests.reversed().stream().filter(request -> !isExact && request.sentNanos < run.probesFromNanos);
         if (!run.hasRoles()) {
             standIns.findFirst().ifPresent(named::add);
         } else if (!run.checksFinalState) {
             // The assertion is probably about the last reply, but only if the run has ended soon after it.
             long finalNanos = Math.min(run.nowNanos(), run.probesFromNanos) - FINAL_NANOS;
-            ToLongFunction<Transmission> lastNanos = request -> replyTo.apply(request).orElse(request).sentNanos;
+            ToLongFunction<Transmission> lastNanos =
+                    request -> replyTo.apply(request).orElse(request).sentNanos;
             standIns.filter(request -> lastNanos.applyAsLong(request) >= finalNanos)
-                    .max(Comparator.comparing((Transmission request) -> replyTo.apply(request).isPresent())
+                    .max(Comparator.comparing((Transmission request) ->
+                                    replyTo.apply(request).isPresent())
                             .thenComparingLong(lastNanos))
                     .ifPresent(named::add);
         }
@@ -126,7 +129,10 @@ record Symptoms(List<Step> steps, List<Transmission> messages, boolean isExact, 
         steps.forEach(step -> past.set(step.number));
         for (var step : all.reversed()) {
             if (step.number <= end.number
-                    && (isOpen() || past.get(step.number) || reached.contains(step.node) || (!isExact && step.involvesClient()))) {
+                    && (isOpen()
+                            || past.get(step.number)
+                            || reached.contains(step.node)
+                            || (!isExact && step.involvesClient()))) {
                 past.set(step.number);
                 reached.add(step.node);
                 if (step.trigger != null) {

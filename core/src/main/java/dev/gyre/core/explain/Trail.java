@@ -66,8 +66,11 @@ final class Trail {
         this.remarks = remarks;
         var sources = new PriorityQueue<>(STRONGEST_FIRST);
         var lastChanges = new TreeMap<String, Step>();
-        // The last changes of a node that serves everyone are a poor guess if the operation's own values can be followed.
-        boolean hasValues = symptoms.isExact() && story.steps().stream().anyMatch(step -> !symptoms.steps().contains(step) && clues.weightOf(step) >= IMPORTANT);
+        // The last changes of a node that serves everyone are a poor guess if the operation's own values can be
+        // followed.
+        boolean hasValues = symptoms.isExact()
+                && story.steps().stream()
+                        .anyMatch(step -> !symptoms.steps().contains(step) && clues.weightOf(step) >= IMPORTANT);
         for (var step : story.steps()) {
             sources.add(new Story.Link(step, symptoms.steps().contains(step) ? 1 : clues.weightOf(step)));
             if ((checkedNodes.contains(step.node) && !hasValues) || clues.names(step.node)) {
@@ -114,7 +117,8 @@ final class Trail {
     private List<Story.Link> candidates() {
         var shapes = new LinkedHashMap<Set<String>, List<Step>>();
         for (var step : List.copyOf(story.steps()).reversed()) {
-            shapes.computeIfAbsent(story.shapeOf(step, clues), absent -> new ArrayList<>()).add(step);
+            shapes.computeIfAbsent(story.shapeOf(step, clues), absent -> new ArrayList<>())
+                    .add(step);
         }
         var anchor = symptoms.steps().isEmpty()
                 ? relevance.keySet().stream().findFirst().orElse(symptoms.end())
@@ -142,7 +146,9 @@ final class Trail {
     private String deedOf(Step step) {
         return clues.weightOf(step) < IMPORTANT
                 ? ""
-                : story.textsOf(step).max(Comparator.comparingDouble(clues::weightOf)).orElse("");
+                : story.textsOf(step)
+                        .max(Comparator.comparingDouble(clues::weightOf))
+                        .orElse("");
     }
 
     private double relevanceOf(Step step) {
@@ -159,7 +165,9 @@ final class Trail {
         if (step.hasFailedRequest || remarks.hasAny(step)) {
             return merit * TROUBLE;
         }
-        if (step.defers() && story.linksOf(step).stream().anyMatch(link -> step.equals(link.to().receiver()))) {
+        if (step.defers()
+                && story.linksOf(step).stream()
+                        .anyMatch(link -> step.equals(link.to().receiver()))) {
             return 0; // the step of its timer shows its message
         }
         return story.acts(step) ? merit : merit * PASSIVE;

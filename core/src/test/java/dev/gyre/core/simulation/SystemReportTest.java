@@ -67,7 +67,9 @@ class SystemReportTest {
         var history = run.<String, Msg>history();
         for (int i = 0; i < ORDERS; i++) {
             var order = "order" + i;
-            run.after(Duration.ofMillis(100L * (i + 1)), () -> history.record(order, client.call("gateway0", new Buy(order), SECOND)));
+            run.after(
+                    Duration.ofMillis(100L * (i + 1)),
+                    () -> history.record(order, client.call("gateway0", new Buy(order), SECOND)));
         }
         return history;
     }
@@ -78,13 +80,15 @@ class SystemReportTest {
 
     /** Returns the steps of the report of a run that is not shrunk, so that the selection has to find them among all orders. */
     private static String steps(FaultPlan faults, Scenario<Msg> scenario) {
-        var system = Simulation.of(SimulatedRole.<Msg, Void>of("gateway", Msg.class, Gateway::new).nodes(1))
+        var system = Simulation.of(SimulatedRole.<Msg, Void>of("gateway", Msg.class, Gateway::new)
+                        .nodes(1))
                 .with(SimulatedRole.<Msg, Void>stub("bank", Msg.class, node -> new Bank()))
                 .chaos(Duration.ofSeconds(10))
                 .faults(faults)
                 .seeds(List.of(1L))
                 .shrinkRuns(0);
-        var report = assertThrows(SimulationFailure.class, () -> system.test(scenario)).getMessage();
+        var report = assertThrows(SimulationFailure.class, () -> system.test(scenario))
+                .getMessage();
         var steps = report.substring(report.indexOf("Shrunk from"));
         assertThat(steps.lines().filter(line -> line.startsWith("#", 2))).hasSizeLessThanOrEqualTo(30);
         return steps;
@@ -92,7 +96,11 @@ class SystemReportTest {
 
     @Test
     void reportFollowsTheOperationBeyondItsReply() {
-        var steps = steps(FaultPlan.NONE, run -> buy(run).checkEach(it -> assertThat(charges(run).stream().filter(it.input()::equals).count()).isOne()));
+        var steps = steps(
+                FaultPlan.NONE,
+                run -> buy(run).checkEach(it -> assertThat(
+                                charges(run).stream().filter(it.input()::equals).count())
+                        .isOne()));
 
         assertThat(steps)
                 .containsSubsequence(
@@ -120,18 +128,29 @@ class SystemReportTest {
     void reportShowsALaterFaultAndTheRequestThatItCutShort() {
         var crash = FaultPlan.NONE.with(Duration.ofMillis(2_500), new Fault.Crash("gateway0"));
 
-        var steps = steps(crash, run -> buy(run).checkEach(it -> assertThat(it.input()).isNotEqualTo(SLOW)));
+        var steps = steps(
+                crash, run -> buy(run).checkEach(it -> assertThat(it.input()).isNotEqualTo(SLOW)));
 
-        assertThat(steps).containsSubsequence("► ", "(crashes at 2.500 s, before the outcome)", "sends charge {order: \"order7\"}", "fault: Crash");
+        assertThat(steps)
+                .containsSubsequence(
+                        "► ",
+                        "(crashes at 2.500 s, before the outcome)",
+                        "sends charge {order: \"order7\"}",
+                        "fault: Crash");
     }
 
     @Test
     void assertionAboutAFinalReplyMarksThatReply() {
         var steps = steps(FaultPlan.NONE, run -> {
             var unused = buy(run);
-            run.whenSettled(() -> run.client().call("gateway0", new Buy("last"), SECOND).whenDone(outcome -> assertThat(outcome).isInstanceOf(Outcome.Failed.class)));
+            run.whenSettled(() -> run.client()
+                    .call("gateway0", new Buy("last"), SECOND)
+                    .whenDone(outcome -> assertThat(outcome).isInstanceOf(Outcome.Failed.class)));
         });
 
-        assertThat(steps.lines().filter(line -> line.startsWith("►"))).singleElement().asString().contains("\"last\"");
+        assertThat(steps.lines().filter(line -> line.startsWith("►")))
+                .singleElement()
+                .asString()
+                .contains("\"last\"");
     }
 }

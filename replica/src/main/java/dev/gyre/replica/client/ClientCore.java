@@ -163,7 +163,12 @@ public final class ClientCore<C, R> {
 
     /** Submits a query, and shows its outcome to {@code observer} before the promise gets it. */
     public Promise<Indexed<R>> query(byte[] command, Duration timeout, Consumer<Outcome<?>> observer) {
-        return promise(queries::submit, command, timeout, this::decodeIndexed, outcome -> observer.accept(outcome.map(Indexed::value)));
+        return promise(
+                queries::submit,
+                command,
+                timeout,
+                this::decodeIndexed,
+                outcome -> observer.accept(outcome.map(Indexed::value)));
     }
 
     private <T> Promise<T> promise(

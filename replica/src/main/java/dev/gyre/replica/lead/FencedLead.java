@@ -58,7 +58,8 @@ public final class FencedLead<C, R> implements NodeLead<C, R> {
             return refusal();
         }
         unanswered++;
-        var reply = client.submit(bytes, ClientCore.DEFAULT_TIMEOUT, Inspector.of(node).requests("submits", command));
+        var reply = client.submit(
+                bytes, ClientCore.DEFAULT_TIMEOUT, Inspector.of(node).requests("submits", command));
         reply.whenDone(outcome -> {
             unanswered--;
             closeIfFinished();
