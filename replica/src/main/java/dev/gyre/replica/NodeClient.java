@@ -109,7 +109,9 @@ public final class NodeClient<C, R> {
     /** Applies a command exactly once, as {@link ReplicaClient#submit(Object, Duration)} does. */
     public Promise<R> submit(C command, Duration timeout) {
         return core.submit(
-                core.encode(command), ClientCore.requirePositive(timeout), inspector.requests("submits", command));
+                core.encode(command),
+                ClientCore.requirePositive(timeout),
+                inspector.requests(command, /* isQuery= */ false));
     }
 
     /** Applies a query, as {@link ReplicaClient#query(Object)} does. */
@@ -123,7 +125,8 @@ public final class NodeClient<C, R> {
      * @since 0.3.0
      */
     public Promise<Indexed<R>> queryIndexed(C command) {
-        return core.query(core.encode(command), ClientCore.DEFAULT_TIMEOUT, inspector.requests("queries", command));
+        return core.query(
+                core.encode(command), ClientCore.DEFAULT_TIMEOUT, inspector.requests(command, /* isQuery= */ true));
     }
 
     /**

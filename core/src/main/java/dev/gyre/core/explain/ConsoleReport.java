@@ -86,8 +86,10 @@ public final class ConsoleReport {
                 Locale.ROOT, "%s %-5s %9s  %s", mark(step), "#" + step.number, Text.seconds(step.atNanos), event);
         var origin = callback.map(Effect::stack).orElse(hasRoles ? step.timerSetAt : List.of());
         boolean hasLines = step.effects.stream()
-                .anyMatch(effect ->
-                        !effect.stack().isEmpty() && (effect.message() != null || effect.kind() == Effect.Kind.CALL));
+                .anyMatch(effect -> !effect.stack().isEmpty()
+                        && (effect.message() != null
+                                || effect.kind() == Effect.Kind.CALL
+                                || effect.kind() == Effect.Kind.QUERY));
         lines.add(fitted(
                 heading,
                 (origin.isEmpty() || hasLines ? "" : "  from " + places(origin, FRAMES_MAX))
@@ -185,7 +187,7 @@ public final class ConsoleReport {
                     && (hasRoles ? !effect.message().isOfApplication : !step.changes.isEmpty());
             if (priority(effect) > 0 && !isInternal) {
                 Object key = switch (effect.kind()) {
-                    case SEND, CALL, CALLBACK -> List.of(effect.type(), effect.stack());
+                    case SEND, CALL, QUERY, CALLBACK -> List.of(effect.type(), effect.stack());
                     default -> effect.kind();
                 };
                 groups.computeIfAbsent(key, absent -> new ArrayList<>()).add(effect);
@@ -203,10 +205,9 @@ public final class ConsoleReport {
         return switch (effect.kind()) {
             case FAILURE -> 5;
             case SEND -> effect.message() != null && effect.message().isToClient() ? 4 : 3;
-            case CALL -> hasRoles ? 3 : 2;
+            case CALL, QUERY -> hasRoles ? 3 : 2;
             case WRITE, CALLBACK -> 2;
-            case LOG -> 1;
-            case SIGNAL -> hasRoles && effect.text().startsWith("handles lambda") ? 0 : 1;
+            case LOG, SIGNAL -> 1;
             case SYNC, TIMER -> 0;
         };
     }

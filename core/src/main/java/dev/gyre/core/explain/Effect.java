@@ -23,8 +23,10 @@ record Effect(
         SYNC,
         TIMER,
         SIGNAL,
-        /** A call of an embedded Raft group, or a request to a replica. */
+        /** A call of an embedded Raft group, or a command for a replica. */
         CALL,
+        /** A query of a replica. */
+        QUERY,
         /** An event with which Gyre runs the application's code: a command, the outcome of a request, or a notification. */
         CALLBACK,
         LOG,
@@ -50,7 +52,7 @@ record Effect(
     String type() {
         return switch (kind) {
             case SEND -> text;
-            case CALL, CALLBACK -> Text.withoutValues(text);
+            case CALL, QUERY, CALLBACK -> Text.withoutValues(text);
             case SIGNAL -> text.split("\\(", 2)[0];
             case WRITE, SYNC, TIMER, LOG, FAILURE -> kind.name();
         };

@@ -59,10 +59,10 @@ public interface Inspector {
     /**
      * Reports a request of the application that travels in Gyre's own messages, such as a command for a replica.
      *
-     * @param verb such as {@code submits}
+     * @param isQuery whether the request only reads
      * @return the receiver of the outcome, to be called just before the application gets it
      */
-    default Consumer<Outcome<?>> requests(String verb, Object request) {
+    default Consumer<Outcome<?>> requests(Object request, boolean isQuery) {
         return outcome -> {};
     }
 

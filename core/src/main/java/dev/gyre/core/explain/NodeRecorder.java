@@ -207,14 +207,15 @@ public final class NodeRecorder implements LoopObserver, Inspector {
     }
 
     @Override
-    public Consumer<Outcome<?>> requests(String verb, Object request) {
+    public Consumer<Outcome<?>> requests(Object request, boolean isQuery) {
         var caller = last;
         var stack = callers();
         if (caller == null || stack.isEmpty()) {
             return outcome -> {};
         }
         var text = ValueText.of(request, SIGNAL_MAX);
-        add(new Effect(Effect.Kind.CALL, verb + " " + text, stack));
+        add(new Effect(
+                isQuery ? Effect.Kind.QUERY : Effect.Kind.CALL, (isQuery ? "queries " : "submits ") + text, stack));
         run.requests.submitted(text, caller);
         caller.openRequests++;
         return outcome -> callback(text + " " + describe(outcome), stack).ifPresent(step -> {
@@ -253,7 +254,7 @@ public final class NodeRecorder implements LoopObserver, Inspector {
                 + (reply instanceof RpcError refusal
                         ? " refuses " + text + " " + describe(refusal)
                         : " applies " + text + " → " + ValueText.of(reply, SIGNAL_MAX));
-        if (run.requests.isFirstToApply(id + " " + restarts, index + " " + whole)) {
+        if (run.requests.isFirstToApply(id + " " + restarts, Recorder.roleOf(id) + " " + index + " " + whole)) {
             appliesFirst |= index != repeatedIndex; // a query has the index of the command before it
             callback(whole, List.of()).ifPresent(step -> run.requests.applied(text, step));
         } else {
@@ -399,7 +400,8 @@ public final class NodeRecorder implements LoopObserver, Inspector {
             }
         } else if (hasRoom()) {
             var text = ValueText.of(signal, SIGNAL_MAX);
-            if (!nameTimer("timer " + text)) {
+            if (!nameTimer("timer " + text)
+                    && !(run.hasRoles() && signal.getClass().isHidden())) {
                 add(new Effect(Effect.Kind.SIGNAL, "handles " + text, List.of()));
             }
         }

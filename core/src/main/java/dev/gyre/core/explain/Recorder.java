@@ -212,7 +212,7 @@ public final class Recorder {
     }
 
     void runsApplication(String node) {
-        roles.add(roleOf(node));
+        roles.add(node.replaceFirst("\\d+$", "")); // a single cluster may have more than ten nodes
     }
 
     /** Returns whether the application runs in several roles, rather than in a single cluster. */
@@ -220,9 +220,9 @@ public final class Recorder {
         return roles.size() > 1;
     }
 
-    /** Returns the role of a node, whose id is the role's name and a number. */
+    /** Returns the role of a node. Only one digit is removed from its id, because the names of shards end with digits too. */
     static String roleOf(String node) {
-        return node.replaceFirst("\\d+$", "");
+        return node.replaceFirst("\\d$", "");
     }
 
     /** Returns whether the current step is kept, rather than only counted. */

@@ -182,7 +182,6 @@ final class Remarks {
                     .filter(effect -> !effect.stack().isEmpty()
                             && (effect.message() == null
                                     ? effect.kind() == Effect.Kind.CALL
-                                            && !effect.text().startsWith("queries ")
                                     : effect.message().inReplyTo < 0)
                             && !effect.content().equals(effect.type()))
                     .map(effect -> Recorder.roleOf(step.node) + " " + effect.content())

@@ -96,7 +96,7 @@ final class Story {
             case SEND ->
                 !effect.stack().isEmpty()
                         || (effect.message() != null && effect.message().isToClient());
-            case CALL, WRITE -> !effect.stack().isEmpty();
+            case CALL, QUERY, WRITE -> !effect.stack().isEmpty();
             case SYNC, TIMER, SIGNAL, LOG -> false;
         };
     }

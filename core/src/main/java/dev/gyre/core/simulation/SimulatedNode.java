@@ -794,8 +794,8 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         }
 
         @Override
-        public Consumer<Outcome<?>> requests(String verb, Object request) {
-            return (recorder == null ? Inspector.NONE : recorder).requests(verb, request);
+        public Consumer<Outcome<?>> requests(Object request, boolean isQuery) {
+            return (recorder == null ? Inspector.NONE : recorder).requests(request, isQuery);
         }
 
         @Override

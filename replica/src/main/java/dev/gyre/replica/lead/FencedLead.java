@@ -59,7 +59,7 @@ public final class FencedLead<C, R> implements NodeLead<C, R> {
         }
         unanswered++;
         var reply = client.submit(
-                bytes, ClientCore.DEFAULT_TIMEOUT, Inspector.of(node).requests("submits", command));
+                bytes, ClientCore.DEFAULT_TIMEOUT, Inspector.of(node).requests(command, /* isQuery= */ false));
         reply.whenDone(outcome -> {
             unanswered--;
             closeIfFinished();
