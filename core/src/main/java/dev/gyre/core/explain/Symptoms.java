@@ -85,7 +85,24 @@ record Symptoms(List<Step> steps, List<Transmission> messages, boolean isExact, 
         if (steps.isEmpty()) {
             steps.add(run.steps.getLast());
         }
-        return new Symptoms(List.copyOf(steps), messages, isExact, steps.last());
+        var end = run.hasRoles() ? lastRefusal(run, steps.last()) : steps.last();
+        return new Symptoms(List.copyOf(steps), messages, isExact, end);
+    }
+
+    /**
+     * Returns the last step that refuses a request which was open at {@code failure}, or else that step. A checker assumes that
+     * a refused request has had no effect, so a wrong refusal makes an earlier reply look impossible.
+     */
+    private static Step lastRefusal(Recorder run, Step failure) {
+        var last = failure;
+        for (var reply : run.messages) {
+            boolean isRefusal = reply.isToClient() && reply.type.equals("error") && !reply.isIndefinite;
+            boolean wasOpen = reply.request != null && reply.request.sentNanos <= failure.atNanos;
+            if (isRefusal && wasOpen && reply.sender != null && reply.sender.number > last.number) {
+                last = reply.sender;
+            }
+        }
+        return last;
     }
 
     /**
@@ -114,7 +131,7 @@ record Symptoms(List<Step> steps, List<Transmission> messages, boolean isExact, 
                 .anyMatch(reply -> reply.isToClient() && !reply.isIndefinite && step.equals(reply.sender));
     }
 
-    /** Returns whether the story continues after the symptoms, because a check at the end of the run has failed. */
+    /** Returns whether the story continues after the symptoms. */
     boolean isOpen() {
         return !steps.contains(end);
     }
