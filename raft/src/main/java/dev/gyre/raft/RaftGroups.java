@@ -189,6 +189,17 @@ public final class RaftGroups<S> {
     }
 
     /**
+     * Passes the leadership of a group to a voter, as {@link RaftService#transferLeadership(String)} does.
+     *
+     * @hidden
+     * @since 0.6.0
+     */
+    @Internal
+    public Promise<String> transferLeadership(String group, String target) {
+        return multiplexer.node().guarded(embedding.group(group).transferLeadership(target));
+    }
+
+    /**
      * Adds a group to this node and opens its log, or creates the log if there is none. This may be called in the
      * service's factory or later, while the node is running. Until a node has added a group, it drops that group's
      * messages, and to the other members it appears to be down.

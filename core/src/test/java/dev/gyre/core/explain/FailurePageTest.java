@@ -39,7 +39,7 @@ class FailurePageTest {
         var explanation = ScriptedRun.staleRead(nodes, heartbeats, MARKUP).explain();
         var page = folder.resolve("failure.html");
         new FailurePage(MARKUP, MARKUP, "replay", "replay --stop-at ").write(explanation, page);
-        int failure = explanation.symptoms.failure().number;
+        int failure = explanation.failure.number;
         int write = nodes + 1;
         int update = nodes + 2;
 

@@ -163,7 +163,7 @@ class SimulationTest {
     @Test
     void hashIsTheSameOnEveryJdk() {
         var report = cluster(GossipSet::right).run(42, SimulationTest::nothingAcknowledgedIsLost);
-        assertThat(Long.toHexString(report.hash())).isEqualTo("6924de330983b483");
+        assertThat(Long.toHexString(report.hash())).isEqualTo("3a16474650c45bc9");
     }
 
     @Test

@@ -26,7 +26,6 @@ import dev.gyre.stream.node.MembershipAdminMessage.GroupMembers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -116,9 +115,7 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
     private void moveLeaders() {
         leaderships.forEach((group, leadership) -> status(group)
                 .flatMap(status -> leadership.successor(status.core(), groups.liveMembers(group)))
-                .ifPresent(successor -> node.guarded(Objects.requireNonNull(
-                                        groups.multiplexer().groups().get(group))
-                                .transferLeadership(successor))
+                .ifPresent(successor -> groups.transferLeadership(group, successor)
                         .whenDone(outcome -> log.info(
                                 "{} {}: passing the leadership to {}, because a worker may be out of reach: {}",
                                 node.nodeId(),
