@@ -96,7 +96,9 @@ public final class Operators {
 
     /** Adds the operator of a cluster if its nodes are simulated and offer an {@link Administration}, and returns whether they do. */
     public boolean addIfOffered(List<String> nodes) {
-        boolean isOffered = target.simulated(nodes.getFirst()).filter(SimulatedNode::offersAdministration).isPresent();
+        boolean isOffered = target.simulated(nodes.getFirst())
+                .filter(SimulatedNode::offersAdministration)
+                .isPresent();
         if (isOffered) {
             add(nodes, new Hooks(target));
         }
