@@ -52,5 +52,12 @@ public enum SimulationProblem implements ProblemCode {
      *
      * @since 0.6.0
      */
-    NEVER_SERVED
+    NEVER_SERVED,
+
+    /**
+     * A checker could not decide whether the history of a scenario is valid.
+     *
+     * @since 0.6.0
+     */
+    HISTORY_UNDECIDED
 }

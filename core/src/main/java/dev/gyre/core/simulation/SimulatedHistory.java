@@ -4,6 +4,7 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.SimulationProblem;
 import dev.gyre.core.checker.CheckResult;
 import dev.gyre.core.checker.Keyed;
 import dev.gyre.core.checker.Linearizability;
@@ -153,7 +154,10 @@ public final class SimulatedHistory<I, O> {
         return () -> {
             var result = checker.apply(operations());
             run.sometimes("check " + number + " of the history has a verdict", result.validity() != Validity.UNKNOWN);
-            if (result.validity() == Validity.INVALID) {
+            if (result.validity() == Validity.UNKNOWN) {
+                run.found(SimulationProblem.HISTORY_UNDECIDED.problem(
+                        "check " + number + " of the history has no verdict: " + result.sentence()));
+            } else if (result.validity() == Validity.INVALID) {
                 var kind = result.kind().orElse("");
                 var named = named(result);
                 throw new HistoryViolation(

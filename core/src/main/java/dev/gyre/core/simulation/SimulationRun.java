@@ -1,6 +1,7 @@
 package dev.gyre.core.simulation;
 
 import dev.gyre.core.Internal;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.PayloadTypes;
@@ -401,6 +402,13 @@ public final class SimulationRun<M> {
     void checkSafety(Runnable assertion) {
         check(assertion);
         safetyChecks.add(assertion);
+    }
+
+    /** Reports a finding of a check, which fails the run only if the test forbids it. */
+    void found(Problem problem) {
+        timeline.audit().report(problem, "", false, null).ifPresent(finding -> {
+            throw finding;
+        });
     }
 
     /** Tells the report that the current check depends on the final state of the system, and of which nodes if that is known. */

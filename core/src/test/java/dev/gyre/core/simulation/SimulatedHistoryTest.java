@@ -174,6 +174,6 @@ class SimulatedHistoryTest {
         var undecided = CheckResult.unknown("nothing-observed", "Nothing was read.", new LinkedHashMap<>());
 
         assertThatThrownBy(() -> system(false).sweep(1, 2, run -> run.history().check(history -> undecided)))
-                .hasMessageContainingAll("has a verdict", "held in none");
+                .hasMessageContainingAll("has a verdict", "held in none", "history-undecided");
     }
 }
