@@ -56,6 +56,8 @@ class ReplicaSweepTest {
     @Sweep(weight = Sweep.DEEP)
     @Slow
     void guaranteesHoldUnderTheNemesis() {
-        Seeds.of(4, 100).forEachInParallel(seed -> new OfficeRun(seed, Optional.of(FaultMix.of(seed))).run());
+        Seeds.of(4, 100)
+                .pinned(987759252)
+                .forEachInParallel(seed -> new OfficeRun(seed, Optional.of(FaultMix.of(seed))).run());
     }
 }

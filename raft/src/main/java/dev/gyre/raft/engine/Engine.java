@@ -7,6 +7,7 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
+import dev.gyre.core.RpcError;
 import dev.gyre.core.health.Health;
 import dev.gyre.core.log.FailureText;
 import dev.gyre.core.log.SafeLogger;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
@@ -117,6 +119,10 @@ public final class Engine implements StateAdmin {
     private final AdministeredGroup admin;
     private final StateQuota quota;
     private final StateHolder holder;
+
+    /** How often the log has begun to be applied again. Reads in the background see it too. */
+    private final AtomicLong repetitions = new AtomicLong();
+
     private final StateExecutor executor;
     private final Images images;
     private final Persistence persistence;
@@ -441,6 +447,7 @@ public final class Engine implements StateAdmin {
     }
 
     private void resume(long index, Runnable resumed) {
+        repetitions.incrementAndGet();
         persistence.rewound(index);
         update(
                 "resume",
@@ -577,12 +584,14 @@ public final class Engine implements StateAdmin {
      * {@link ErrorCode#TEMPORARILY_UNAVAILABLE} if the state cannot be read now.
      */
     public <T extends @Nullable Object> Promise<Attempt<T>> read(Callable<T> work) {
-        return replies.holdsAny() ? readCurrent(work) : read(holder.state()::place, work);
+        return replies.holdsAny() ? readCurrent(work) : read(holder.state()::place, () -> {}, work);
     }
 
-    private <T extends @Nullable Object> Promise<Attempt<T>> read(Supplier<State.Place> place, Callable<T> work) {
+    private <T extends @Nullable Object> Promise<Attempt<T>> read(
+            Supplier<State.Place> place, Runnable precondition, Callable<T> work) {
         Callable<Attempt<T>> checked = () -> {
             holder.requireAvailable();
+            precondition.run();
             return Attempt.of(work);
         };
         return Promises.andThen(executor.read(place, checked), result -> Promises.ok(result.get()));
@@ -590,17 +599,41 @@ public final class Engine implements StateAdmin {
 
     /** Runs work on a state that includes every acknowledged entry. The promise is guarded, and fails like a read. */
     public <T extends @Nullable Object> Promise<Attempt<T>> readCurrent(Callable<T> work) {
-        return node.guarded(Promises.andThen(awaitCurrent(), current -> read(holder.state()::place, work)));
+        return readCurrent(holder.state()::place, work);
     }
 
-    private Promise<?> awaitCurrent() {
-        return replies.isHeld() ? Promises.andThen(raft.read(), index -> driver.confirmReplies()) : raft.read();
+    private <T extends @Nullable Object> Promise<Attempt<T>> readCurrent(
+            Supplier<State.Place> place, Callable<T> work) {
+        return node.guarded(Promises.andThen(awaitCurrent(), check -> read(place, check, work)));
+    }
+
+    /**
+     * Waits until the state includes every acknowledged entry, and returns a check that it still does. Work may wait for its turn
+     * while the state is rolled back, and would then find it without entries that Raft had already delivered.
+     */
+    private Promise<Runnable> awaitCurrent() {
+        boolean isHeld = replies.isHeld();
+        return Promises.andThen(raft.read(), index -> {
+            long repetition = repetitions.get();
+            Runnable check = () -> {
+                if (repetitions.get() != repetition) {
+                    throw new RpcError(
+                            ErrorCode.TEMPORARILY_UNAVAILABLE,
+                            RaftProblem.MACHINE_HALTED.problem("the state was rolled back while the read was waiting"));
+                }
+            };
+            return isHeld
+                    ? driver.confirmReplies().map(confirmed -> {
+                        check.run();
+                        return check;
+                    })
+                    : Promises.ok(check);
+        });
     }
 
     /** Runs work like {@link #readCurrent}, but never on the node's thread. */
     public <T extends @Nullable Object> Promise<Attempt<T>> readCurrentInBackground(Callable<T> work) {
-        return node.guarded(
-                Promises.andThen(awaitCurrent(), current -> read(() -> State.Place.BACKGROUND_BATCH, work)));
+        return readCurrent(() -> State.Place.BACKGROUND_BATCH, work);
     }
 
     /**
