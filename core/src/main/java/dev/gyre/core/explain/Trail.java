@@ -40,7 +40,7 @@ final class Trail {
     /** The factor for a step that does nothing with its event. */
     private static final double PASSIVE = 0.4;
 
-    /** The weight of the clues in a step from which it is told apart from others of its shape by its values. */
+    /** The minimum weight of clues at which steps of the same shape are distinguished by their values. */
     private static final double IMPORTANT = 0.6;
 
     /** How much a better step of the same shape counts against a step if their values differ. Otherwise it counts 1. */

@@ -125,7 +125,7 @@ public final class Layout {
                 .toList();
     }
 
-    /** Tells a network which ids are nodes, which of them may call each other, and whose messages faults must spare. */
+    /** Configures a network with the nodes, the calls allowed between them, and the messages exempt from faults. */
     public void configure(SimulatedNetwork network) {
         nodes().forEach(network::nameNode);
         stubs().forEach(network::nameStub);

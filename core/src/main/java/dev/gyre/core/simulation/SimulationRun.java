@@ -411,7 +411,7 @@ public final class SimulationRun<M> {
         });
     }
 
-    /** Tells the report that the current check depends on the final state of the system, and of which nodes if that is known. */
+    /** Records that the current check depends on the final state, and on that of the given nodes in particular. */
     void checkReads(List<String> nodes) {
         timeline.recorder().ifPresent(recorder -> recorder.checkReads(nodes));
     }
